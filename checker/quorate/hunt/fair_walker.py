@@ -36,7 +36,7 @@ SHORTENING_WORK = 4_000_000
 BARRED = 4096
 """`BARRED_STEP` of subgraph.h."""
 
-UNDEFINED = "not checked in all states: a liveness formula is undefined in one. `quorate check` shows the run to it"
+UNDEFINED = "not checked in all states: a step or a formula is undefined in one. `quorate check` shows the run to it"
 
 
 def plan_round(plan: Hunt, number: int, facts: ModelFacts, rng: Random) -> tuple[int, Strategy]:

@@ -6,9 +6,12 @@ import pytest
 from quorate.check.modules import ModuleInstance
 from quorate.hunt.fair_walker import UNDEFINED
 from quorate.hunt.rounds import Hunt
+from quorate.native.library import Stop
 from quorate.search.options import Options
 from quorate.support.budget import Budget
+from quorate.tla.direct.results.replay import Replay
 from quorate.tla.direct.walks import hunting
+from quorate.tla.errors import TooLarge
 from quorate.tla.request import Request
 from quorate.verdict import Assurance, Status
 
@@ -123,3 +126,24 @@ def test_a_sample_passes_only_if_its_liveness_was_hunted(formula, assurance, mes
     path = written(tmp_path, f"{text}Live == {formula}\n-- SPECIFICATION Spec PROPERTY Live")
     verdict = ModuleInstance(Request(path)).sample(1, Options(threads=1))
     assert (verdict.assurance, verdict.properties[0].message) == (assurance, message)
+
+
+@pytest.mark.parametrize("fairness", ["", " /\\ WF_x(Next)"])
+def test_a_sample_is_unknown_if_only_the_hunt_for_loops_meets_an_undefined_step(fairness, tmp_path, monkeypatch):
+    monkeypatch.setattr(hunting.ModuleWalks, "stop_on", lambda *_: Stop.IGNORED)  # the hunt for safety misses it
+    text = f"VARIABLE x\nNext == x' = x + 1 + 0 \\div (2 - x)\nSpec == x = 0 /\\ [][Next]_x{fairness}\n"
+    path = written(tmp_path, f"{text}Live == <>(x = 0 \\/ x = 1) /\\ []<>(x < 9)\n-- SPECIFICATION Spec PROPERTY Live")
+    verdict = ModuleInstance(Request(path)).sample(1, Options(threads=1))
+    assert (verdict.assurance, verdict.properties[0].message) == (Assurance.INCONCLUSIVE, UNDEFINED)
+
+
+def test_a_loop_that_cannot_be_replayed_leaves_the_other_violations(tmp_path, monkeypatch):
+    def refuse(*_):
+        raise TooLarge("this set is too large", None)
+
+    monkeypatch.setattr(Replay, "confirm_liveness_violation", refuse)
+    path = written(tmp_path, _RELAY.replace("FORMULA", "<>(x = 6)").replace("x < 9", "x < 5"))
+    verdict = hunted(path, stop_at_first=False)
+    assert (
+        violated(verdict) == ["Low"] and "cannot be replayed: this set is too large" in verdict.properties[-1].message
+    )

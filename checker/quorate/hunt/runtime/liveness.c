@@ -334,3 +334,6 @@ int fair_lassos(const Task *task, Counts *counts, const Strategy *strategy, cons
 }
 
 void forget_lasso(Lasso *lasso) { free(lasso->states); }
+
+/* Free the run to an error, if the task has asked for it. */
+void forget(Run *run) { free(run->labels); }

@@ -75,7 +75,7 @@ class _FairWalks(ModuleWalks):
         return with_fairness(self._system, roots, self._case.fairness, self._case.others)[:2]
 
     def stop_on(self, subject: int) -> Stop:
-        return Stop.IGNORED
+        return Stop.NEVER if subject == ERROR else Stop.IGNORED
 
     def lasso_search(self, task: WalkTask, strategy: Strategy) -> LassoSearch:
         """Return a round. Its model lists the fair steps of all actions as those of the first; see walks.h."""
@@ -204,7 +204,7 @@ class FairHunter(ModuleHunter):
         model.rounds += 1
         model.idle = model.idle + 1 if result.ending is SearchEnd.COMPLETE else 0
         self._lassos += ((self._loaded[each.target][0], each.states, each.loop_from) for each in search.lassos)
-        if search.is_undefined:
+        if search.is_undefined or ERROR in result.found:
             self._doubts |= {claim: fair_walker.UNDEFINED for claim, _ in self._loaded}
         return result
 
@@ -232,7 +232,12 @@ class FairHunter(ModuleHunter):
             runtime.load_model(system.root_node(system.roots()), system.variables, FIRST_GOAL)
             replay = Replay(system, self._reference, TraceBuilder(system, runtime))
             for claim, lasso in lassos.items():
-                self.violations[claim] = replay.confirm_liveness_violation(claim, lasso)
+                try:
+                    self.violations[claim] = replay.confirm_liveness_violation(claim, lasso)
+                except (Unsupported, TooLarge) as refusal:
+                    self._doubts[claim] = f"a run may violate it, but cannot be replayed: {refusal.message}"
+                    for model in self._models:
+                        model.targets = [target for target in model.targets if target[0] != claim]
 
     def results(self) -> list[PropertyResult]:
         """Return a result for each claim. One without a violation is unknown."""

@@ -150,7 +150,6 @@ static void expand_fair_steps(Worker *w, const State *s)
     Offers offers = {.task = {{offer_fair_step}, .worker = w, .state = s}};
     if (!is_error(w, run_job(true, take_fair_steps, &offers))) return;
     undefined(w, ERROR, 0);
-    if (run_job(true, take_module_steps, &(Task){{test_step}, .state = s})) return; /* the hunt for safety shows it */
     w->group = UNDEFINED_GROUP;
     emit(w, 0, 0, s);
 }
