@@ -121,11 +121,20 @@ def test_each_part_of_a_property_has_its_own_result_without_a_compiler(step, vio
     assert {each.name for each in verdict.violations} == violated
 
 
-@pytest.mark.usefixtures("_without_compiler")
-def test_a_property_that_the_reference_would_not_test_is_refused(capsys):
-    ignoring = "Apply(F(_), a) == F(a)\nP == [](Apply(LAMBDA a : x < 2, <>(x = 1)))\n-- PROPERTY P"
-    assert run(["check", written(Path(), COUNTER + ignoring)]) == 2
-    assert "the form of `P` is not supported" in capsys.readouterr().err
+@pytest.mark.parametrize("has_compiler", [True, False])
+@pytest.mark.parametrize(
+    "formula",
+    [
+        "[](Apply(LAMBDA a : x < 2, <>(x = 1)))",
+        "[](Apply(LAMBDA a : x < 2, <>(x = 1))) /\\ <>(x = 0)",
+        "[](\\A i, j \\in {2} : x >= 0 /\\ Below(i, <>(x = j))) /\\ <>(x = 0)",
+    ],
+)
+def test_an_ignored_temporal_argument_leaves_a_property_of_safety(formula, has_compiler, request):
+    if not has_compiler:
+        request.getfixturevalue("_without_compiler")
+    ignoring = f"Apply(F(_), a) == F(a)\nBelow(a, F) == LET y == a IN x < y\nP == {formula}\n-- PROPERTY P"
+    assert check(COUNTER + ignoring, "--no-liveness")[0] == 1
 
 
 @pytest.mark.usefixtures("_without_compiler")

@@ -26,6 +26,8 @@ FairB == Weak(AnyB)
 Fair == FairA /\ FairB
 Each(p) == WF_vars(A(p)) /\ SF_vars(B(p))
 Both(F, G) == F /\ G
+When(c, F) == c => F
+ForAll(F(_)) == \A p \in P : F(p)
 Other == WF_vars(AnyA)
 I == INSTANCE Part
 Base == Init /\ [][Next]_vars /\ FairA
@@ -62,6 +64,8 @@ def flags(tmp_path, fairness, settings=""):
         (r"\A p \in P, q \in {1} : p >= q => Each(p)", "A", "AllA"),
         (r"\A p \in P : Both(FairA, Each(p))", "Each", "AllB"),
         (r"IF P = {} THEN TRUE ELSE Fair", "FairB", "AllB"),
+        (r"CASE P = {} -> TRUE [] P # {} -> Fair", "FairB", "AllB"),
+        (r"When(P # {}, Fair)", "FairB", "AllB"),
         (r"FairB /\ (\E p \in P : FairA \/ Other)", "Other", "AllA"),
         (r"I!Fills /\ FairB", "Fills", "AllA"),
         (r"I!Fills /\ FairB", "Fill", "AllA"),
@@ -88,6 +92,21 @@ def test_a_replaced_definition_keeps_its_name(tmp_path):
 @pytest.mark.parametrize(("fairness", "name"), [("Fair", "Other"), ("Fair", "Init"), ("(FairA => FairB)", "FairA")])
 def test_a_name_that_leaves_out_nothing_is_refused(fairness, name, tmp_path):
     with pytest.raises(BadConfiguration, match=f"`--without {name}` names no property and no fairness"):
+        checked(flags(tmp_path, fairness), name)
+
+
+@pytest.mark.parametrize(
+    ("fairness", "name"),
+    [
+        (r"WF_vars(AnyA) /\ FairA", "AnyA"),
+        (r"FairA /\ []FairA", "FairA"),
+        (r"FairA /\ (FairA <=> FairB)", "FairA"),
+        (r"Each(1) /\ ForAll(Each)", "Each"),
+        (r"WF_vars(A(1)) /\ ~~Each(1)", "A"),
+    ],
+)
+def test_a_name_is_refused_if_a_copy_of_its_fairness_would_stay(fairness, name, tmp_path):
+    with pytest.raises(Unsupported, match=f"`--without {name}` cannot leave out this use"):
         checked(flags(tmp_path, fairness), name)
 
 

@@ -310,10 +310,6 @@ class Evaluator:
                     return reason_for(m, t, frame, witnesses)
         return None
 
-    def has_liveness(self, name: str, first: State) -> bool:
-        """Whether a property has a conjunct with `Form.LIVENESS`, for a run with this first state."""
-        return any(each.is_liveness for each in self._conjuncts_of(name, first))
-
     def explain_step_violation(self, name: str, before: State, after: State) -> Reason | None:
         """Return the reason for the first conjunct `[][A]_v` of a property that a step violates."""
         for _, t, frame, witnesses in self._conjuncts_of(name, before):
@@ -464,7 +460,7 @@ class Evaluator:
                 self._sort_conjuncts(part, frame, specification, is_kept)
         elif boxed.kind == "step_expr_or_stutter" and not specification.next:
             specification.next.append((boxed.parts[0], inner))
-        elif not temporal.is_temporal(m, t, set()):
+        elif not temporal.is_temporal_in(m, t, frame):
             specification.init.append((t, frame))
         elif is_kept:
             specification.temporal.append((t, frame))

@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from quorate.tla.errors import Unsupported
 from quorate.tla.reference.calls import TRANSPARENT, argument_cells, compile_entry, unfold, used_parts
+from quorate.tla.reference.expressions import compile_arm_choice
 from quorate.tla.reference.machine import AFTER, NOW, Machine, Rule, with_arity, with_place
 from quorate.tla.reference.scopes import Slot
 from quorate.tla.reference.sets import binder_frames
@@ -14,6 +15,8 @@ from quorate.tla.reference.terms import Code, Frame, Term
 from quorate.tla.values.forms import Value
 
 type Witnesses = tuple[tuple[str, Value], ...]
+
+_MAX_DEPTH = 50  # ends a recursion
 
 
 class Form(Enum):
@@ -55,6 +58,19 @@ def is_temporal_in(m: Machine, t: Term, frame: Frame) -> bool:
     return m.temporal_terms[t] or any(is_temporal_in(m, each.term, each.frame) for each in cells)
 
 
+def uses_time(m: Machine, t: Term, frame: Frame, depth: int = _MAX_DEPTH) -> bool:
+    """Whether a term is temporal. Unlike `is_temporal_in`, it follows each argument to see whether it is used."""
+    if not is_temporal_in(m, t, frame):
+        return False
+    t, frame = unfold(m, t, frame)
+    if t.kind in RULES or not depth:
+        return True
+    if t.kind == "unsupported":
+        return is_temporal_in(m, t, frame)
+    unbound = (None,)  # the value of a bound name does not matter
+    return any(uses_time(m, x, frame + unbound * (x.scope.depth - len(frame)), depth - 1) for x in t.parts)
+
+
 def bare_formula(m: Machine, t: Term, frame: Frame) -> tuple[Term, Frame]:
     t, frame = unfold(m, t, frame)
     return bare_formula(m, t.parts[0], frame) if t.kind == "\\lor" and len(t.parts) == 1 else (t, frame)
@@ -62,9 +78,9 @@ def bare_formula(m: Machine, t: Term, frame: Frame) -> tuple[Term, Frame]:
 
 def form_of(m: Machine, t: Term, frame: Frame) -> Form:
     whole, inner = bare_formula(m, t, frame)
-    if not is_temporal_in(m, whole, inner):
+    if not uses_time(m, whole, inner):
         return Form.NOW
-    return Form.LIVENESS if whole.kind != "\\always" or is_temporal_in(m, whole.parts[0], inner) else Form.ALWAYS
+    return Form.LIVENESS if whole.kind != "\\always" or uses_time(m, whole.parts[0], inner) else Form.ALWAYS
 
 
 def is_false_for_step(m: Machine, t: Term, frame: Frame) -> bool:
@@ -132,9 +148,10 @@ def holds_without(m: Machine, t: Term, frame: Frame, left_out: Collection[str]) 
         case "forall" | "exists" as kind:
             values = (holds_without(m, whole.parts[-1], x, left_out) for x in binder_frames(m, whole)(inner))
             return all(values) if kind == "forall" else any(values)
-        case "\\implies" | "if_then_else":
-            arms = whole.parts[1:2] if m.compile_test(whole.parts[0])(inner) else whole.parts[2:]
-            return all(holds_without(m, arm, inner, left_out) for arm in arms)
+        case "\\implies":
+            return not m.compile_test(whole.parts[0])(inner) or holds_without(m, whole.parts[1], inner, left_out)
+        case "if_then_else" | "case":
+            return holds_without(m, compile_arm_choice(m, whole, lambda arm: arm)(inner), inner, left_out)
     return bool(m.compile_test(t)(frame))
 
 

@@ -18,7 +18,10 @@ _FIRST_WEAKENED = {Op.AND: 0, Op.OR: 0, Op.FORALL: 1, Op.EXISTS: 1, Op.IMPLIES: 
 
 
 class TemporalConjuncts:
-    """The conjuncts beside `Init` and `[][Next]_vars`. `left_out` has the names that have removed a formula."""
+    """The conjuncts beside `Init` and `[][Next]_vars`. `left_out` has the names that have removed a formula.
+
+    Raises Unsupported if such a name also stands for a formula that stays.
+    """
 
     def __init__(self, model: Model, without: Collection[str]) -> None:
         self._names = {*without} - {word.text for word in model.config.checked}  # these mean the result
@@ -28,6 +31,8 @@ class TemporalConjuncts:
         for formula, outer in zip(behaviour.others, behaviour.names_of_others, strict=True):
             self.left_out |= self._names & {*outer, *self._names_within(formula)}
             self._kept += [formula] * self._names.isdisjoint(outer)
+        if self.left_out and model.config.specification:
+            self._refuse_copies(model.formula_named(model.config.specification), may_weaken=True)
 
     def lower(self, lowering: Lowering) -> list[Node]:
         return [self._lower(lowering, formula) for formula in self._kept]
@@ -38,6 +43,18 @@ class TemporalConjuncts:
             if not self._is_liveness(formula):
                 hint = "move it into `Init` or `Next`, or leave out its definition with `--without`"
                 raise Unsupported("this conjunct of the specification is not supported", formula.expr.span, hint)
+
+    def _refuse_copies(self, formula: Closure, *, may_weaken: bool) -> None:
+        if formula.level is not Level.TEMPORAL or (may_weaken and self._is_left_out(formula)):
+            return
+        if (name := _name_behind_parameters(formula)) in self.left_out:
+            hint = "name a definition that contains this whole conjunct of the specification"
+            raise Unsupported(f"`--without {name}` cannot leave out this use of `{name}`", formula.expr.span, hint)
+        weakened = _weakened_parts(formula)
+        for part in weakened:
+            self._refuse_copies(part, may_weaken=may_weaken)
+        for part in [] if formula.op is Op.CALL else formula.parts[: len(formula.parts) - len(weakened)]:
+            self._refuse_copies(part, may_weaken=False)
 
     def _names_within(self, formula: Closure) -> Iterator[str]:
         """Yield the names that leave out a formula or a part of it."""
@@ -77,6 +94,14 @@ def _name_of(formula: Closure) -> str:
     is_fairness = formula.op in (Op.WEAK_FAIRNESS, Op.STRONG_FAIRNESS)
     call = formula.expr.args[0].args[0] if is_fairness else formula.expr
     return call.data.name if call.op is Op.CALL and isinstance(call.data, Definition) else ""
+
+
+def _name_behind_parameters(formula: Closure) -> str:
+    """Return the name as `_name_of` does, but also if the definition or the action is passed as an argument."""
+    call = formula.parts[0].parts[0] if formula.op in (Op.WEAK_FAIRNESS, Op.STRONG_FAIRNESS) else formula
+    while call is not formula and call.op is Op.BOUND and (argument := call.unfold_once()):
+        call = argument
+    return call.operator()[0].name if call.op is Op.CALL else ""
 
 
 def _weakened_parts(formula: Closure) -> list[Closure]:

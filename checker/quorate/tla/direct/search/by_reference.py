@@ -28,11 +28,10 @@ from quorate.tla.direct.results.verdicts import (
 )
 from quorate.tla.effects.host import Host
 from quorate.tla.effects.printing import format_line
-from quorate.tla.errors import Undefined, Unsupported
+from quorate.tla.errors import Undefined
 from quorate.tla.reference import Evaluator
 from quorate.tla.reference.obstacles import Choice
 from quorate.tla.reporting.shown import to_shown
-from quorate.tla.values.forms import State
 from quorate.verdict import ActionCount, Census, PropertyResult, Status, Step, Trace, Verdict
 
 ENGINE = "interpreter"
@@ -111,22 +110,12 @@ class OrderedSearch:
         for state in self._reference.initial_states():
             self._report_progress(progress)
             self._claims.check_comparable(state, self._behaviour.inits[0].expr.span)
-            if not self._visits:
-                self._refuse_unseen_claims(state)
             self._store_and_check(Visit((*state.values(), *[1] * self._system.has_level)))
             if self._should_stop():
                 return True
         if not self._visits and not self._results:
             raise no_initial_state_error(self._system.model)
         return False
-
-    def _refuse_unseen_claims(self, first: State) -> None:
-        """Raise Unsupported for a property of safety that the reference takes for liveness, and would never test."""
-        of_runs = {claim.origin for claim in self._system.liveness_claims}
-        for claim in self._system.safety_claims:
-            if claim.origin not in of_runs and self._reference.has_liveness(claim.origin, first):
-                hint = "pass no temporal formula to an operator that ignores it"
-                raise Unsupported(f"the form of `{claim.origin}` is not supported", claim.span, hint)
 
     def _search(self, progress: OnProgress, *, has_deadlock: bool) -> End:
         if self._store_initial_states(progress):
