@@ -608,7 +608,8 @@ def _named_conjuncts(formula: Closure, names: tuple[str, ...] = ()) -> Iterator[
         yield formula, names
         return
     while (inner := formula.unfold_once()) is not None:
-        names += (formula.expr.data.name,) * isinstance(formula.expr.data, Definition)
+        if isinstance(called := formula.expr.data, Definition) and called.name not in names:  # a setting can recur
+            names += (called.name,)
         formula = inner
     for part in formula.parts:
         yield from _named_conjuncts(part, names)
