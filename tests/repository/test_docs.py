@@ -62,11 +62,11 @@ def test_pages_show_outputs() -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("page", RUN, ids=lambda page: page.stem)
 def test_commands_print_what_the_page_shows(page: Path, tmp_path: Path, request: pytest.FixtureRequest) -> None:
-    """Runs the commands of a page in order, in a directory that has the files of a checkout."""
-    for entry in ROOT.iterdir():
-        if not entry.name.startswith("."):
-            (tmp_path / entry.name).symlink_to(entry)
+    """Runs the commands of a page in order, in a directory that is empty or has the files of a checkout."""
     text = page.read_text(encoding="utf-8")
+    if "Begin in an empty directory" not in text:
+        for entry in ROOT.glob("[!.]*"):
+            (tmp_path / entry.name).symlink_to(entry)
     for block, output in commands(page):
         if output is None:
             _save(tmp_path, block)

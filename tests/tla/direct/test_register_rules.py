@@ -273,10 +273,10 @@ def test_assumptions_of_two_modules_cannot_set_registers(tmp_path, capsys):
     assert "assumptions of one module" in capsys.readouterr().err
 
 
-def test_tlc_does_not_translate_a_module_whose_update_is_refused(tmp_path):
+def test_an_update_that_is_passed_as_an_operator_is_refused(tmp_path):
     text = "VARIABLE x\nAp(F(_, _)) == F(-1, 0)\nASSUME Ap(TLCSet)\nInit == x = 0\nNext == x' = x\nI == x = 0\n"
     path = written(tmp_path, text + "-- INVARIANT I")
-    assert (run(["tlc", path]), run(["check", path])) == (255, 0)
+    assert (run(["tlc", path]), run(["check", path])) == (255, 2)
 
 
 def test_a_setting_does_not_hide_an_operator_that_tlc_caches(tlc):
