@@ -2,6 +2,7 @@
 
 import pytest
 from quorate.check.modules import ModuleInstance
+from quorate.cli import run
 from quorate.search.options import Options
 from quorate.tla.errors import BadConfiguration, Unsupported
 from quorate.tla.request import Request
@@ -108,6 +109,14 @@ def test_a_name_that_leaves_out_nothing_is_refused(fairness, name, tmp_path):
 def test_a_name_is_refused_if_a_copy_of_its_fairness_would_stay(fairness, name, tmp_path):
     with pytest.raises(Unsupported, match=f"`--without {name}` cannot leave out this use"):
         checked(flags(tmp_path, fairness), name)
+
+
+@pytest.mark.parametrize("copy", ["Weak(Next)", "(IF x = 0 THEN WF_x(Next) ELSE TRUE)"])
+def test_a_proof_does_not_rely_on_a_copy_of_the_fairness(copy, tmp_path, capsys):
+    text = "VARIABLE x\nNext == x = 0 /\\ x' = 1\nWeak(X) == WF_x(X)\nL == <>(x = 1)\nLRanking == 1 - x\n"
+    text += f"Spec == x = 0 /\\ [][Next]_x /\\ WF_x(Next) /\\ {copy}\n-- SPECIFICATION Spec PROPERTY L"
+    assert run(["prove", written(tmp_path, text), "--without", "Next"]) == 2
+    assert "cannot leave out this use of `Next`" in capsys.readouterr().err
 
 
 _ROUNDS = r"""VARIABLE n

@@ -18,6 +18,7 @@ from quorate.tla.errors import (
 from quorate.tla.read.configuration import Word
 from quorate.tla.resolve.closures import Closure, is_liveness
 from quorate.tla.resolve.expressions import Definition, Level, Op
+from quorate.tla.resolve.left_out import refuse_kept_uses
 from quorate.tla.resolve.model import Model, conjuncts
 from quorate.tla.resolve.omissions import Omission, find_omissions
 from quorate.tla.translate.behaviour import properties
@@ -296,8 +297,10 @@ class _Pass:
         matcher = FairnessMatcher(formulas, [case for case, _ in result.actions], self._next_name, self._variables)
         claimed = {word.text for word in self._model.config.checked}  # `without` means these, not the fairness
         whole = (Conjunct(each, (), names) for each, names in zip(self._temporal, self._temporal_names, strict=True))
+        unwanted, kept = {*self._choices.without} - claimed, list[Closure]()
         for conjunct in (part for outer in whole for part in outer.split(formulas)):
-            if names := {*conjunct.names}.intersection(self._choices.without) - claimed:
+            kept += [conjunct.formula] * unwanted.isdisjoint(conjunct.names)
+            if names := unwanted.intersection(conjunct.names):
                 result.left_out |= names
                 result.has_all_fairness = False
             elif self._choices.for_proof and not liveness and self._is_liveness(conjunct.formula):
@@ -315,6 +318,7 @@ class _Pass:
                 with _suggest_leaving_out(conjunct.names[-1], span := conjunct.formula.expr.span):
                     message = "this conjunct of the specification is not supported"
                     raise Unsupported(message, span, "move it into `Init` or `Next`")
+        refuse_kept_uses(self._model, unwanted & result.left_out, kept)
 
     def _add_temporal_conjunct(
         self, conjunct: Conjunct, matcher: FairnessMatcher, liveness: Sequence[Property]

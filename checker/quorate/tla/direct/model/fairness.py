@@ -10,11 +10,9 @@ from quorate.tla.direct.model.graph import Code, Node
 from quorate.tla.direct.model.lowering import Lowering
 from quorate.tla.errors import Unsupported
 from quorate.tla.resolve.closures import Closure, is_liveness
-from quorate.tla.resolve.expressions import Definition, Level, Op
+from quorate.tla.resolve.expressions import Level, Op
+from quorate.tla.resolve.left_out import name_of, refuse_kept_uses, weakened_parts
 from quorate.tla.resolve.model import Model
-
-_FIRST_WEAKENED = {Op.AND: 0, Op.OR: 0, Op.FORALL: 1, Op.EXISTS: 1, Op.IMPLIES: 1, Op.IF: 1}
-"""The first operand of each connective from which on a weaker operand makes the whole formula weaker."""
 
 
 class TemporalConjuncts:
@@ -31,8 +29,7 @@ class TemporalConjuncts:
         for formula, outer in zip(behaviour.others, behaviour.names_of_others, strict=True):
             self.left_out |= self._names & {*outer, *self._names_within(formula)}
             self._kept += [formula] * self._names.isdisjoint(outer)
-        if self.left_out and model.config.specification:
-            self._refuse_copies(model.formula_named(model.config.specification), may_weaken=True)
+        refuse_kept_uses(model, self.left_out)
 
     def lower(self, lowering: Lowering) -> list[Node]:
         return [self._lower(lowering, formula) for formula in self._kept]
@@ -44,33 +41,21 @@ class TemporalConjuncts:
                 hint = "move it into `Init` or `Next`, or leave out its definition with `--without`"
                 raise Unsupported("this conjunct of the specification is not supported", formula.expr.span, hint)
 
-    def _refuse_copies(self, formula: Closure, *, may_weaken: bool) -> None:
-        if formula.level is not Level.TEMPORAL or (may_weaken and self._is_left_out(formula)):
-            return
-        if (name := _name_behind_parameters(formula)) in self.left_out:
-            hint = "name a definition that contains this whole conjunct of the specification"
-            raise Unsupported(f"`--without {name}` cannot leave out this use of `{name}`", formula.expr.span, hint)
-        weakened = _weakened_parts(formula)
-        for part in weakened:
-            self._refuse_copies(part, may_weaken=may_weaken)
-        for part in [] if formula.op is Op.CALL else formula.parts[: len(formula.parts) - len(weakened)]:
-            self._refuse_copies(part, may_weaken=False)
-
     def _names_within(self, formula: Closure) -> Iterator[str]:
         """Yield the names that leave out a formula or a part of it."""
         if self._names and formula.level is Level.TEMPORAL:
-            yield from self._names & {_name_of(formula)}
-            for part in _weakened_parts(formula):
+            yield from self._names & {name_of(formula)}
+            for part in weakened_parts(formula):
                 yield from self._names_within(part)
 
     def _is_left_out(self, formula: Closure) -> bool:
-        return formula.level is Level.TEMPORAL and _name_of(formula) in self._names
+        return formula.level is Level.TEMPORAL and name_of(formula) in self._names
 
     def _is_liveness(self, formula: Closure) -> bool:
         if not any(self._names_within(formula)):
             return is_liveness(formula)
         join = any if formula.op is Op.OR else all
-        return self._is_left_out(formula) or join(map(self._is_liveness, _weakened_parts(formula)))
+        return self._is_left_out(formula) or join(map(self._is_liveness, weakened_parts(formula)))
 
     def _lower(self, lowering: Lowering, formula: Closure) -> Node:
         g, e = lowering.graph, formula.expr
@@ -83,31 +68,7 @@ class TemporalConjuncts:
             (name,) = lowering.fresh_names_for(e, env, 1)
             among, body = lowering.lower_domain(e.binds[0], e.args[0], env), self._lower(lowering, formula.bind(name))
             return g.node(Code.FORALL if e.op is Op.FORALL else Code.EXISTS, name, among, body)
-        parts = [self._lower(lowering, part) for part in _weakened_parts(formula)]
+        parts = [self._lower(lowering, part) for part in weakened_parts(formula)]
         if e.op in (Op.IMPLIES, Op.IF):
             return g.node(Code.CASE, lowering.lower_closure(formula.parts[0]), *[*parts, g.true][:2])
         return g.disjunction(parts) if e.op is Op.OR else g.conjunction(parts)
-
-
-def _name_of(formula: Closure) -> str:
-    """Return the name of the definition that a formula calls, or that its fair action calls, or an empty text."""
-    is_fairness = formula.op in (Op.WEAK_FAIRNESS, Op.STRONG_FAIRNESS)
-    call = formula.expr.args[0].args[0] if is_fairness else formula.expr
-    return call.data.name if call.op is Op.CALL and isinstance(call.data, Definition) else ""
-
-
-def _name_behind_parameters(formula: Closure) -> str:
-    """Return the name as `_name_of` does, but also if the definition or the action is passed as an argument."""
-    call = formula.parts[0].parts[0] if formula.op in (Op.WEAK_FAIRNESS, Op.STRONG_FAIRNESS) else formula
-    while call is not formula and call.op is Op.BOUND and (argument := call.unfold_once()):
-        call = argument
-    return call.operator()[0].name if call.op is Op.CALL else ""
-
-
-def _weakened_parts(formula: Closure) -> list[Closure]:
-    """Return what a formula stands for, or those of its operands that may become `TRUE`."""
-    if formula.op is Op.CALL and formula.operator()[0].is_recursive:
-        return []
-    if (inner := formula.unfold_once()) is not None:
-        return [inner]
-    return formula.parts[_FIRST_WEAKENED[formula.op] :] if formula.op in _FIRST_WEAKENED else []
