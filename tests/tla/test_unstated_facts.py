@@ -147,6 +147,36 @@ def test_a_chosen_value_is_only_outside_of_the_set_that_its_definition_names(exc
     assert limits_of(tmp_path, module(statements, r"None \notin Node", "-- CONSTANT None = None")) == limits
 
 
+def test_a_chosen_value_of_an_instance_is_not_outside_of_the_set_that_has_that_name_in_the_root(tmp_path):
+    base = "++ Base\nCONSTANT Node\nNone == CHOOSE v : v \\notin Node"
+    statements = f"ASSUME {FILLED}\nINSTANCE Base WITH Node <- Key"
+    text = module(statements, r"None \notin Node", f"-- CONSTANT None = None\n{base}")
+    assert limits_of(tmp_path, text) == [r"None \notin Node"]
+
+
+@pytest.mark.parametrize(
+    ("statements", "claim", "code"),
+    [
+        ("AXIOM N > 0", "N > 0", 4),
+        (r"AXIOM \E n \in Nat : N = n + 1", "N > 0", 4),
+        ("INSTANCE Base WITH Size <- N", "N > 0", 4),
+        ("Part == INSTANCE Base WITH Size <- N", r"Part!Used /\ N > 0", 4),
+        ("AXIOM N > 0", r"N <= 0 \/ N > 1", 1),
+        ("AXIOM N > 5", "N > 0", 1),
+    ],
+)
+def test_a_run_is_no_violation_if_an_untested_assumption_excludes_its_constants(statements, claim, code, tmp_path):
+    base = "++ Base\nEXTENDS Integers\nCONSTANT Size\nUsed == TRUE\nASSUME Size > 0"
+    assert run(["prove", written(tmp_path, module(statements, claim, base)), "--jobs=1", "--full"]) == code
+
+
+def test_infer_assumes_an_order_that_only_an_axiom_states(tmp_path):
+    steps = "VARIABLE x\nInit == x = 0\nNext == x < Low /\\ x' = x + 1\nInv == x < Size"
+    text = f"CONSTANTS Low, Size\nAXIOM Low < Size\n{steps}\n-- CONSTANTS Low = 1 Size = 3 INVARIANT Inv"
+    assert run(["infer", written(tmp_path, text), "--jobs=1", "--write"]) == 0
+    assert "ASSUME Low < Size" in (tmp_path / "MainProved.tla").read_text()
+
+
 @pytest.mark.parametrize("saved", [f"ASSUME {LEAD}", rf"ASSUME N > 0 /\ {LEAD}", f"AXIOM {LEAD}"])
 def test_a_fact_that_only_a_saved_proof_assumes_is_a_limit(saved, tmp_path, capsys):
     written(tmp_path, module(r"ASSUME Lead \in Node \cup {Nil} /\ Nil \notin Node", LEAD))

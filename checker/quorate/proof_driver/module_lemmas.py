@@ -192,9 +192,9 @@ def _further_proposals(proof: ModuleTranslation, repair: ProofRepair) -> Iterato
     hide most.
     """
     verdict = repair.final_verdict
-    if is_refuted(verdict):
+    if is_refuted(verdict) or not verdict.violations:  # a run that an axiom excludes has its sizes too
         yield from propose_orders(proof.runs, dict(verdict.sizes))
-    elif not (verdict.cut or verdict.violations or is_safety_proved(verdict)):
+    if not (verdict.cut or verdict.violations or is_safety_proved(verdict)):
         yield from propose_fixed_factors(proof.runs)
 
 

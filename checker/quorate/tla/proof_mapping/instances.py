@@ -1,18 +1,25 @@
 """The instance of a counterexample, whose sizes and constants are the solver's, as a configuration of the module."""
 
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property
 from itertools import chain, count
 
 from quorate.language.element_names import element_prefixes
+from quorate.source import Span
 from quorate.support.plurals import count as count_of
+from quorate.tla.errors import Refusal
 from quorate.tla.importing.decoding import Decoder
 from quorate.tla.importing.samples import Samples
 from quorate.tla.importing.verdict_mapping import VerdictMapper
 from quorate.tla.loading import LAST_NUMBER, LoadedModule
 from quorate.tla.proof_mapping.assumptions import unconfigured_constants
 from quorate.tla.request import Request
+from quorate.tla.resolve.closures import Closure
+from quorate.tla.resolve.constants import ConstantEvaluator
+from quorate.tla.resolve.expressions import Expr, walk_reachable
+from quorate.tla.resolve.model import Model
 from quorate.tla.translate.expressions.parameters import sort_elements
 from quorate.tla.translate.typed.terms import Constant
 from quorate.tla.values.forms import ModelValue, Value
@@ -99,7 +106,37 @@ class CounterexampleInstance:
             is_reloaded=True,
         )
 
+    def find_excluding_assumption(self) -> Span | None:
+        """Return the place of an `AXIOM`, or of an assumption of an instance, that may be false for these constants.
+
+        No check tests those. One that the configuration breaks too, or whose constants are as configured, is skipped.
+        """
+        configured = _evaluate_untested_assumptions(self._configured.translation.model)
+        broken = {part.span.place for part, value in configured if part.span and value is False}
+        changed = {constant.word for constant, value in self._settings.items() if value != constant.value}
+        for part, value in _evaluate_untested_assumptions(self.module.model):
+            is_changed = any(setting.name in changed for setting in part.facts.settings)
+            if value is not True and is_changed and part.span and part.span.place not in broken:
+                return part.span
+        return None
+
     def replayer(self) -> VerdictMapper:
         """Return a mapper that replays runs with an evaluator for these constants."""
         model = self.module.model
         return self.runs.for_instance(self.runs.written, Samples(self.module.reference, model.config, model.order))
+
+
+def _evaluate_untested_assumptions(model: Model) -> Iterator[tuple[Expr, Value | None]]:
+    """Yield each conjunct about constants of the axioms and of the assumptions of instances, with its value or None."""
+    values, behaviour = ConstantEvaluator(model.order), model.behaviour()
+    formulas = [*behaviour.inits, behaviour.next]
+    for word in model.config.checked:
+        with suppress(Refusal):
+            formulas.append(model.formula_named(word))
+    for formula in formulas:
+        with suppress(Refusal):
+            set(walk_reachable([formula.expr]))  # an instance is read when a formula first uses it
+    for assumption in (x for x in model.other_assumptions if x not in model.conditional_assumptions):
+        with suppress(Refusal):
+            parts = (part for part in assumption.body.conjuncts if not (part.facts.free or part.facts.level))
+            yield from ((part, values.value(Closure(part, {}))) for part in parts)

@@ -255,9 +255,14 @@ class ModuleVerdicts:
             return replace(result, status=Status.UNKNOWN, message=WRONG_GUESS, trace=None, clauses=())
         try:
             result = instance.replayer().confirm_violation(result)
-            if not (self._runs.translation.numbers.has_cut_quantifier or instance.module.unchecked):
+            if self._runs.translation.numbers.has_cut_quantifier or instance.module.unchecked:
+                reason = (
+                    "that depends on a quantifier over an infinite set, or on an assumption that cannot be evaluated"
+                )
+            elif span := instance.find_excluding_assumption():
+                reason = f"the assumption at {span.place} may exclude its constants; repeat it as your own `ASSUME`"
+            else:
                 return result
-            reason = "that depends on a quantifier over an infinite set, or on an assumption that cannot be evaluated"
         except Refusal as error:
             reason = _describe_exclusion(error)
         except Difference, TranslationMismatch:

@@ -144,12 +144,17 @@ def is_fresh_value_setting(model: Model, replaced: Definition) -> bool:
 
 
 def read_fresh_value_facts(model: Model) -> Iterator[Expr]:
-    """Yield `None \\notin S` and `None \\notin T` for `None == CHOOSE v : v \\notin S \\cup T`, if these are names."""
+    """Yield `None \\notin S` and `None \\notin T` for `None == CHOOSE v : v \\notin S \\cup T`, if these are names.
+
+    A definition of an instance yields nothing, because its names can stand for other sets than in the root module.
+    """
+    bases = model.modules.bases(model.modules.root)
     for replaced in (x for x in model.replaced_definitions if is_fresh_value_setting(model, x)):
         setting, old = model.originals[replaced]
         assert isinstance(old, Definition) and old.body.span
         excluded = model.modules.one_line_text(old.body.span).partition("\\notin")[2]
         names = [name.strip() for name in re.split(r"\\cup|\\union", excluded)]
-        if not setting.module and all(model.root.find(name) for name in names):
+        is_of_root = not setting.module and any(module.contains(old.body.span) for module in bases)
+        if is_of_root and all(model.root.find(name) for name in names):
             for among in (model.read_use(name, (), model.root, old.span) for name in names):
                 yield among.derive(Op.NOT, among.derive(Op.IN, replaced.body, among))
