@@ -178,3 +178,17 @@ BATCHES = {
 def test_a_step_that_is_not_fair_and_counts_all_elements_gives_no_violation(take: str) -> None:
     """With over 40 jobs, one is left, and `finish` is enabled."""
     assert result(verdict_of(replaced(BATCH, ("TAKE", take))), "L").status is Status.UNKNOWN
+
+
+REPEATED = {
+    "allocate": ("{}", TAKE, "exists j in Job: j not in jobs"),
+    "filter": ("{j in Job | true}", "jobs := {j in jobs | exists k in jobs: k < j}", "jobs != {}"),
+}
+
+
+@pytest.mark.parametrize(("start", "statement", "left"), REPEATED.values(), ids=REPEATED)
+def test_the_statements_of_a_step_that_is_not_fair_see_further_together(start: str, statement: str, left: str) -> None:
+    """With eight jobs, one is left, and `finish` is enabled."""
+    take = "\n    ".join([statement] * 7)
+    text = replaced(BATCH, ("{j in Job | true}", start), ("jobs != {}", left), ("TAKE", take))
+    assert result(verdict_of(text), "L").status is Status.UNKNOWN

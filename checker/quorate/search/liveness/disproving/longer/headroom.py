@@ -3,14 +3,15 @@
 A run stores finitely many elements. After them, a state is uniform, or repeats the pattern of a table, or is defined by
 a first-order formula of the start. A first-order formula with q nested quantifiers that sees r elements from each one
 has the same value for r * 2^q such elements as for more. So this many are enough, if the number covers the start, the
-fair steps and the formulas of other steps about all elements, and if no step can move facts about all elements.
+fair steps and each other step that can see further elements, and if no step can move facts about all elements. A step
+counts as a whole, because each statement can continue where the last one ended.
 
 A step can move such facts if it stores a set or map whose entries look at other elements, as in
 `{j in Job | not exists k in Job: k < j and waiting[k]}`. Repeated, it may reach any distance. A number is still enough
-for a run in whose states the further elements are all alike. Count these steps like the fair ones, and the element of
-an entry as one more quantifier. Then each further element of a longer order has a counterpart among that many, for
-which the formula of an entry has the same value. So if these entries are alike after the step, so are those of any
-longer order. By induction, each longer order has the same run, with more such elements.
+for a run in whose states the further elements are all alike. Count the element of an entry as one more quantifier.
+Then each further element of a longer order has a counterpart among that many, for which the formula of an entry has the
+same value. So if these entries are alike after the step, so are those of any longer order. By induction, each longer
+order has the same run, with more such elements.
 """
 
 import math
@@ -36,20 +37,16 @@ def headroom(spec: ir.Spec, orders: Mapping[str, int], *, stays_uniform: bool = 
     """
     start, bare = InitialFacts(spec, orders), replace(spec, actions=())
     stored = not _may_have_unstored_elements(start)
-    paths = [path for action in spec.actions for path in cp.control_paths_of(spec, action)]
     repeated = (
         part for part in walk_with_callees(spec, spec.actions) if isinstance(part, ir.Fold | ir.Closure | ir.Recursive)
     )
     if not start.is_uniform and any(start.has_elements(part.type) for part in repeated):
         return None  # it can follow a table for any distance
-    if not stored and _counts_elements(start):
-        return None  # even a step that is not fair can then tell how long an order is
-    moving = [action for action in spec.actions if _may_move_entries(start, action, stored=stored)]
-    if moving and not (stays_uniform and start.is_uniform):
+    moves_entries = any(_may_move_entries(start, action, stored=stored) for action in spec.actions)
+    if moves_entries and not (stays_uniform and start.is_uniform):
         return None
-    measured = replace(spec, actions=tuple(a for a in spec.actions if a.fairness is not None or a in moving))
-    formulas = [expr for path in paths for expr in path_expressions(path) if start.is_about_all(expr)]
-    steps = _UnusedElementsReach(measured, formulas, start, stored=stored)
+    measured = (a for a in spec.actions if a.fairness is not None or not stored or _looks_at_all_elements(start, a))
+    steps = _UnusedElementsReach(replace(spec, actions=tuple(measured)), (), start, stored=stored)
     needed = steps.distance(max(orders.values()) if start.has_tables else 1)
     needed *= FormulaReach(bare, start.formulas, orders).distance()
     return int(needed) if needed <= _MAX_HEADROOM else None
@@ -83,6 +80,10 @@ class _UnusedElementsReach(FormulaReach):
                 is_finite = False
         return self._measure_operands(expr, self._depth) if is_finite else super()._depth(expr)
 
+    def _choice_depth(self, chosen: Iterable[ir.Binder], action: ir.ActionDecl) -> float:
+        """Return 0 for a step that is not fair, because only the choices that the run makes matter."""
+        return 0 if action.fairness is None else super()._choice_depth(chosen, action)
+
     def _comparison_depth(self, type_: ty.Type) -> int:
         """Return the number of quantifiers that it takes to compare two values.
 
@@ -104,12 +105,10 @@ class _UnusedElementsReach(FormulaReach):
         return 1 if depth == math.inf and isinstance(binder.domain, ir.BagItems | ir.Heads) else depth
 
 
-def _counts_elements(start: InitialFacts) -> bool:
-    """Return whether a step takes the size of a set of elements, or repeats an operation on one."""
-    parts = walk_with_callees(start.spec, start.spec.actions)
-    counting = (part for part in parts if isinstance(part, ir.Size | ir.Fold | ir.Closure | ir.Recursive))
-    types = (inner for part in counting for child in children(part) for inner in ty.types_in(child.type, start.spec))
-    return any(isinstance(t, ty.Set) and not isinstance(t.item, ty.Message) and start.has_elements(t) for t in types)
+def _looks_at_all_elements(start: InitialFacts, action: ir.ActionDecl) -> bool:
+    """Return whether a formula of an action counts or tries all elements of an order."""
+    paths = cp.control_paths_of(start.spec, action)
+    return any(start.is_about_all(expr) for path in paths for expr in path_expressions(path))
 
 
 def _may_move_entries(start: InitialFacts, action: ir.ActionDecl, *, stored: bool) -> bool:

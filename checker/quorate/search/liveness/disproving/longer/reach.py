@@ -24,7 +24,7 @@ class FormulaReach:
     ) -> None:
         self._spec, self._orders, self._counts = spec, orders, counts
         self._has_numbers = any(name in orders for name in unbounded_types(spec))
-        conditions = (a.fairness.where for a in spec.actions if a.fairness is not None)
+        conditions = (condition.where for a in spec.actions for condition in a.fairness_conditions)
         self._formulas = list(formulas)
         self._conditions = [condition for condition in conditions if condition is not None]
         self._definitions = {definition.name: definition.body for definition in spec.definitions}
@@ -95,7 +95,7 @@ class FormulaReach:
         for item in path.items:
             if isinstance(item, cp.Define):
                 self._defined[item.binder.uid] = self._depth(item.value)
-        where = [action.fairness.where] if action.fairness and action.fairness.where else []
+        where = [condition.where for condition in action.fairness_conditions if condition.where]
         depths = [self._depth(expr) for expr in (*path_expressions(path), *where)]
         depths += [
             self._depth(u.value) + self._comparison_depth(u.value.type)
@@ -103,7 +103,11 @@ class FormulaReach:
             if self._updates_many_entries(u)
         ]
         domains = sum(self._depth(binder.domain) for binder in chosen if binder.domain is not None)
-        return sum(map(self._binder_depth, chosen)) + domains + max(depths, default=0)
+        return self._choice_depth(chosen, action) + domains + max(depths, default=0)
+
+    def _choice_depth(self, chosen: Iterable[ir.Binder], action: ir.ActionDecl) -> float:
+        """Return the number of quantifiers that the parameters and choices of an action count as."""
+        return sum(map(self._binder_depth, chosen))
 
     def _updates_many_entries(self, update: cp.Update) -> bool:
         """Return whether an update can change any number of members or entries."""
