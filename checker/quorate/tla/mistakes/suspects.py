@@ -5,7 +5,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from quorate.source import Diagnostic, Span
-from quorate.tla.mistakes.unchanged import Conflict, Use, describe_conflict, find_switches, read_use, unfold_action
+from quorate.tla.mistakes.unchanged import Conflict, Switches, Use, describe_conflict, read_use, unfold_action
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op, walk_reachable
 from quorate.tla.resolve.model import Behaviour
@@ -28,12 +28,16 @@ class Suspect(NamedTuple):
 
 
 class _Route(NamedTuple):
-    """The part of an action whose steps pass one `conjunct`, the definitions on its way, and its last `branch`."""
+    """The part of an action whose steps pass one `conjunct`, the definitions on its way, and its last `branch`.
+
+    It `has_switch` if these steps also pass a test of constants.
+    """
 
     action: Expr
     conjunct: Expr
     names: frozenset[str]
     branch: Expr | None = None
+    has_switch: bool = False
 
 
 def find_suspects(behaviour: Behaviour, places: Container[Span | None]) -> Iterator[Suspect]:
@@ -43,7 +47,7 @@ def find_suspects(behaviour: Behaviour, places: Container[Span | None]) -> Itera
     for route in tree.routes(tree.inline(behaviour.next), lambda leaf: leaf.span in places):
         assigned = tree.assignments(route.action) or {}
         for name, kept in tree.kept[route.conjunct].items():
-            if name in assigned and not tree.is_filter(route, name):
+            if name in assigned and not route.has_switch and not tree.is_filter(route, name):
                 conflict = Conflict(name, assigned[name], kept)
                 change = _apply(Op.NOT, _apply(Op.UNCHANGED, _close(kept.item)))
                 freed = _apply(Op.AND, tree.without_unchanged(route.action, assigned), change)
@@ -76,9 +80,20 @@ class _Tree:
         self.kept: dict[Expr, dict[str, Use]] = {}
         self._assigned: dict[Expr, dict[str, Use]] = {}
         self._names: dict[Expr, set[str]] = {}
-        self._switches: set[Expr] = set()
+        self._switches = Switches()
+        self._switched: set[Expr] = set()  # the tests of constants, and the conjunctions that have one
 
     def inline(self, formula: Closure) -> Expr:
+        tree = self._inline_parts(formula)
+        if formula.primes:
+            conjuncts = tree.args[tree.op is Op.EXISTS :] if tree.op in (Op.AND, Op.EXISTS) else ()
+            is_switched = not self._switched.isdisjoint(conjuncts)
+        else:
+            is_switched = self._switches.is_switch(formula)
+        self._switched.update([tree] * is_switched)
+        return tree
+
+    def _inline_parts(self, formula: Closure) -> Expr:
         e = formula.expr
         if not formula.primes:
             return _close(formula)
@@ -88,13 +103,11 @@ class _Tree:
             return tree
         if e.op in _CONNECTIVES:
             parts = formula.parts
-            arms = parts[e.op is Op.IF :] if e.op in (Op.OR, Op.IF) else []
-            self._switches.update(switch.expr for arm in arms for switch in find_switches(arm, arms))
             subscripts = [_close(parts.pop())] if e.op in (Op.BOX, Op.ANGLE) else []
             return e.derive(e.op, *map(self.inline, parts), *subscripts)
         if e.op in _QUANTIFIERS:
             name = replace(e.binds[0])
-            body = Closure(e.args[1], {**formula.env, e.binds[0]: Closure(Expr(Op.BOUND, (), None, name), {})})
+            body = self._switches.body_of(formula, Closure(Expr(Op.BOUND, (), None, name), {}))
             return Expr(e.op, (_close(formula.parts[0]), self.inline(body)), e.span, binds=(name,))
         leaf = e.derive(Op.AND, _close(formula))
         self._assigned[leaf], self.kept[leaf] = read_use(formula, 0)
@@ -103,17 +116,18 @@ class _Tree:
     def routes(self, e: Expr, is_wanted: Callable[[Expr], bool]) -> Iterator[_Route]:
         """Yield a route for each conjunct that `is_wanted`. `\\A` and `=>` stay whole, as they are not choices."""
         names = frozenset(self._names.get(e, ()))
+        has_switch = (e.args[0] if e.op in (Op.IF, Op.IMPLIES) else e) in self._switched
         if e in self.kept and is_wanted(e):
             yield _Route(e, e, names)
         for at, part in enumerate(e.args if e.op in (*_CONNECTIVES, *_QUANTIFIERS) and e not in self.kept else ()):
-            for action, conjunct, inner, branch in self.routes(part, is_wanted):
+            for action, conjunct, inner, branch, has_inner_switch in self.routes(part, is_wanted):
                 branch = branch or (action if e.op in (Op.OR, Op.IF, Op.IMPLIES) else None)
                 if e.op in (Op.FORALL, Op.IMPLIES):
                     action = e
                 elif e.op not in (Op.OR, Op.BOX):
                     others = (e.args[0], _FALSE, _FALSE) if e.op is Op.IF else e.args
                     action = _with_operands(e, [*others[:at], action, *others[at + 1 :]])
-                yield _Route(action, conjunct, names | inner, branch)
+                yield _Route(action, conjunct, names | inner, branch, has_switch or has_inner_switch)
 
     def is_case(self, route: _Route, variable: str) -> bool:
         """Whether the variable gets its value outside of the branch that has the `UNCHANGED`."""
@@ -122,8 +136,6 @@ class _Tree:
     def is_filter(self, route: _Route, variable: str) -> bool:
         """Whether its branch only tests values that the conjuncts around it give, as in `A /\\ (P \\/ UNCHANGED x)`."""
         unchanged = self.kept[route.conjunct][variable].formula
-        if unchanged.expr in self._switches:
-            return True
         if route.branch is None or not self.is_case(route, variable):
             return False
         if unchanged.op is Op.EQUAL:  # as in `IF x' = x`

@@ -1,17 +1,18 @@
 """An action that gives a variable a value and also leaves it `UNCHANGED`.
 
 It is an error if a conjunction has both, in all of its branches, and the value certainly differs. An `UNCHANGED` that
-excludes only some branches of another conjunct can be meant as a filter.
+excludes only some branches of another conjunct can be meant as a filter. A conflict that is reached only under a test
+of constants can be meant as a switch.
 """
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from quorate.source import Diagnostic, Severity
 from quorate.tla.errors import Refusal
-from quorate.tla.mistakes.changes import ChangeTest, Guard, combine, is_same_term
+from quorate.tla.mistakes.changes import ChangeTest, Guard, combine
 from quorate.tla.mistakes.flow import Flow, TooComplex
 from quorate.tla.mistakes.shapes import Shape
 from quorate.tla.resolve.closures import Closure
@@ -43,15 +44,15 @@ class _Conjunction:
     assignments: list[tuple[str, Use]] = field(default_factory=list)
     unchanged: dict[str, Use] = field(default_factory=dict)
     guards: list[tuple[Closure, bool]] = field(default_factory=list)
+    domains: list[tuple[Closure, bool]] = field(default_factory=list)
     choices: list[list[_Branch]] = field(default_factory=list)
 
 
 class _Branch(NamedTuple):
-    """An action, or None for one that allows each step, with the condition of its `IF`. See `find_switches`."""
+    """An action, or None for one that allows each step, with the condition of its `IF`."""
 
     action: Closure | None
     condition: tuple[Closure, bool] | None = None
-    has_switch: bool = False
 
 
 def find_conflicts(behaviour: Behaviour) -> list[Diagnostic]:
@@ -80,6 +81,7 @@ class _Walk:
         self._effective: set[Expr] = set()
         self._others: list[Closure] = []
         self._conjuncts = 0
+        self._switches = Switches()
 
     def only_in_conflicts(self) -> set[Expr]:
         """Return the assignments that change no variable, because an `UNCHANGED` is beside each of their uses."""
@@ -94,15 +96,17 @@ class _Walk:
         if branch.action.op is Op.UNDEFINED or branch.action.expr.data is False:
             return []
         guards = [*outer.guards, *filter(None, [branch.condition])]
-        here = _Conjunction(outer.depth + 1, [*outer.assignments], dict(outer.unchanged), guards)
+        here = _Conjunction(outer.depth + 1, [*outer.assignments], dict(outer.unchanged), guards, [*outer.domains])
         self._add_conjunct(branch.action, here)
         causes = [*self._find_certain_conflicts(here)] or None
         for choice in here.choices:
             results = [self.visit(each, here) for each in choice]
             if causes is None and None not in results:
                 causes = [conflict for result in results for conflict in result or ()]
+        if causes and any(self._switches.is_switch(test) for test, _ in here.guards):
+            return None
         is_own = causes and all(min(each.assignment.depth, each.unchanged.depth) >= here.depth for each in causes)
-        if causes and is_own and not branch.has_switch:
+        if causes and is_own:
             self.conflicts |= dict.fromkeys(causes, True)
         return causes
 
@@ -114,7 +118,8 @@ class _Walk:
             elif here.depth in (assignment.depth, unchanged.depth):
                 conflict = Conflict(variable, assignment, unchanged)
                 self.conflicts[conflict] = False
-                test = ChangeTest([x for guard in here.guards for x in _split_guard(*guard)], self._shape_of)
+                guards = [x for guard in (*here.guards, *here.domains) for x in _split_guard(*guard)]
+                test = ChangeTest(guards, self._shape_of)
                 value = assignment.formula.parts[1]
                 if assignment.formula.op is Op.EQUAL:
                     values = [value]
@@ -139,20 +144,17 @@ class _Walk:
                 for part in parts:
                     self._add_conjunct(part, here)
             case Op.EXISTS:
-                env = {**formula.env, formula.expr.binds[0]: object()}
-                element = Closure(Expr(Op.BOUND, (), None, formula.expr.binds[0]), env)
-                here.guards.append((combine(Op.IN, element, parts[0]), True))
-                self._add_conjunct(Closure(formula.expr.args[1], env), here)
+                body = self._switches.body_of(formula, object())
+                element = Closure(Expr(Op.BOUND, (), None, formula.expr.binds[0]), body.env)
+                here.domains.append((combine(Op.IN, element, parts[0]), True))
+                self._add_conjunct(body, here)
             case Op.FORALL:
-                body = Closure(formula.expr.args[1], {**formula.env, formula.expr.binds[0]: object()})
-                here.choices.append([_Branch(body), _Branch(None)])
+                here.choices.append([_Branch(self._switches.body_of(formula, object())), _Branch(None)])
             case Op.OR:
-                here.choices.append([_Branch(arm, None, bool(find_switches(arm, parts))) for arm in parts])
+                here.choices.append([_Branch(arm) for arm in parts])
             case Op.IF:
                 test, *arms = parts
-                here.choices.append(
-                    [_Branch(arm, (test, arm is arms[0]), bool(find_switches(arm, arms))) for arm in arms]
-                )
+                here.choices.append([_Branch(arm, (test, arm is arms[0])) for arm in arms])
             case Op.IMPLIES:
                 here.choices.append([_Branch(parts[1], (parts[0], True)), _Branch(None)])
             case Op.BOX:
@@ -166,29 +168,31 @@ class _Walk:
                 self._others += [formula] * (not (assigned or kept))
 
 
-def find_switches(arm: Closure, arms: Sequence[Closure]) -> list[Closure]:
-    """Return the conjuncts `UNCHANGED x` that are the only actions which this arm of a choice adds to another.
+class Switches:
+    """Tells the tests of constants, with which a design can turn a branch off, from other tests."""
 
-    `IF P THEN A /\\ UNCHANGED x ELSE A` means `A /\\ (P => UNCHANGED x)`, so it excludes steps of A on purpose.
-    """
-    conjuncts = _action_conjuncts(arm)
-    if len({bool(read_use(part, 0)[1]) for part in conjuncts}) < 2:  # it needs an `UNCHANGED` and another action
-        return []
-    for others in (_action_conjuncts(other) for other in arms if other is not arm):
-        if all(any(is_same_term(other, part) for part in conjuncts) for other in others):
-            added = [part for part in conjuncts if not any(is_same_term(other, part) for other in others)]
-            if added and all(read_use(part, 0)[1] for part in added):
-                return added
-    return []
+    def __init__(self) -> None:
+        self._among_constants: set[object] = set()
 
+    def body_of(self, quantifier: Closure, meaning: object) -> Closure:
+        """Return the body of a quantifier with this meaning for its name, and record if its domain is constant."""
+        if self._is_fixed(quantifier.parts[0]):
+            self._among_constants.add(meaning)
+        return Closure(quantifier.expr.args[1], {**quantifier.env, quantifier.expr.binds[0]: meaning})
 
-def _action_conjuncts(formula: Closure) -> list[Closure]:
-    """Return the conjuncts that have a prime, also behind definitions."""
-    if not formula.primes:
-        return []
-    if inner := unfold_action(formula):
-        return _action_conjuncts(inner)
-    return [each for part in formula.parts for each in _action_conjuncts(part)] if formula.op is Op.AND else [formula]
+    def is_switch(self, test: Closure) -> bool:
+        """Return whether a test or one of its operands is like `Static` or `n \\in Frozen`, and not like `m # n`."""
+        if self._is_fixed(test):
+            return bool(test.settings) or (test.is_constant and test.op is not Op.LITERAL)
+        if inner := unfold_action(test):
+            return self.is_switch(inner)
+        return test.op in (Op.NOT, Op.AND, Op.OR, Op.IMPLIES) and any(map(self.is_switch, test.parts))
+
+    def _is_fixed(self, term: Closure) -> bool:
+        meanings = (term.env.get(name) for name in term.expr.facts.free)
+        return not term.expr.facts.level and all(
+            each in self._among_constants or (isinstance(each, Closure) and self._is_fixed(each)) for each in meanings
+        )
 
 
 def unfold_action(formula: Closure) -> Closure | None:
