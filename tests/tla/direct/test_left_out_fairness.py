@@ -119,6 +119,31 @@ def test_a_proof_does_not_rely_on_a_copy_of_the_fairness(copy, tmp_path, capsys)
     assert "cannot leave out this use of `Next`" in capsys.readouterr().err
 
 
+_TWO_STEPS = r"""VARIABLES a, b
+I == INSTANCE Part
+Step == a = 0 /\ a' = 1 /\ UNCHANGED b
+Both(Fair, Rest) == Fair /\ Rest
+Fair == WF_<<a, b>>(Step)
+Spec == a = 0 /\ b = 0 /\ [][Step \/ I!Step]_<<a, b>> /\ Fair /\ Both(WF_<<a, b>>(I!Step), TRUE)
+L == <>(b = 1)
+LRanking == IF b = 1 THEN 0 ELSE 1
+-- SPECIFICATION Spec PROPERTY L CHECK_DEADLOCK FALSE
+++ Part
+VARIABLES a, b
+Step == b # 1 /\ b' = 1 /\ UNCHANGED a
+"""
+
+
+@pytest.mark.parametrize("command", ["check", "hunt", "prove", "import"])
+def test_a_name_of_two_definitions_is_refused(command, tmp_path, capsys):
+    assert run([command, written(tmp_path, _TWO_STEPS), "--without", "Step"]) == 2
+    assert "`--without Step` names two different definitions" in capsys.readouterr().err
+
+
+def test_a_parameter_with_the_same_name_keeps_its_fairness(tmp_path):
+    assert run(["prove", written(tmp_path, _TWO_STEPS), "--without", "Fair"]) == 0
+
+
 _ROUNDS = r"""VARIABLE n
 Init == n = 0
 Next == n < 3 /\ (n + 1) * 1000000000 > n /\ n' = n + 1

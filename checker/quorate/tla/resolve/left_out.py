@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Iterable
 
+from quorate.source import Span
 from quorate.tla.errors import Unsupported
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Definition, Level, Op
@@ -11,11 +12,20 @@ _FIRST_WEAKENED = {Op.AND: 0, Op.OR: 0, Op.FORALL: 1, Op.EXISTS: 1, Op.IMPLIES: 
 """The first operand of each connective from which on a weaker operand makes the whole formula weaker."""
 
 
-def refuse_kept_uses(model: Model, names: Collection[str], kept: Iterable[Closure] = ()) -> None:
-    """Raise Unsupported if a name is used where it cannot be left out, or in a formula that is `kept` whole."""
+def require_exact_names(model: Model, names: Collection[str], kept: Iterable[Closure] = ()) -> None:
+    """Raise Unsupported unless each name stands for one definition, and all of its uses can be left out.
+
+    A use cannot be left out of a formula that is `kept` whole.
+    """
+    places = dict[str, Span | None]()
 
     def visit(formula: Closure, *, may_weaken: bool) -> None:
-        if formula.level is not Level.TEMPORAL or (may_weaken and name_of(formula) in names):
+        if formula.level is not Level.TEMPORAL:
+            return
+        if may_weaken and (named := _named_definition(formula)) and named.name in names:
+            if places.setdefault(named.name, named.span) != named.span:
+                message = f"`--without {named.name}` names two different definitions"
+                raise Unsupported(message, formula.expr.span, "define a new name for the fairness to leave out")
             return
         if (name := _name_behind_parameters(formula)) in names:
             hint = "name a definition that contains this whole conjunct of the specification"
@@ -34,9 +44,13 @@ def refuse_kept_uses(model: Model, names: Collection[str], kept: Iterable[Closur
 
 def name_of(formula: Closure) -> str:
     """Return the name of the definition that a formula calls, or that its fair action calls, or an empty text."""
+    return named.name if (named := _named_definition(formula)) else ""
+
+
+def _named_definition(formula: Closure) -> Definition | None:
     is_fairness = formula.op in (Op.WEAK_FAIRNESS, Op.STRONG_FAIRNESS)
     call = formula.expr.args[0].args[0] if is_fairness else formula.expr
-    return call.data.name if call.op is Op.CALL and isinstance(call.data, Definition) else ""
+    return call.data if call.op is Op.CALL and isinstance(call.data, Definition) else None
 
 
 def _name_behind_parameters(formula: Closure) -> str:

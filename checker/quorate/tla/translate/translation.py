@@ -18,7 +18,7 @@ from quorate.tla.errors import (
 from quorate.tla.read.configuration import Word
 from quorate.tla.resolve.closures import Closure, is_liveness
 from quorate.tla.resolve.expressions import Definition, Level, Op
-from quorate.tla.resolve.left_out import refuse_kept_uses
+from quorate.tla.resolve.left_out import require_exact_names
 from quorate.tla.resolve.model import Model, conjuncts
 from quorate.tla.resolve.omissions import Omission, find_omissions
 from quorate.tla.translate.behaviour import properties
@@ -318,7 +318,7 @@ class _Pass:
                 with _suggest_leaving_out(conjunct.names[-1], span := conjunct.formula.expr.span):
                     message = "this conjunct of the specification is not supported"
                     raise Unsupported(message, span, "move it into `Init` or `Next`")
-        refuse_kept_uses(self._model, unwanted & result.left_out, kept)
+        require_exact_names(self._model, unwanted & result.left_out, kept)
 
     def _add_temporal_conjunct(
         self, conjunct: Conjunct, matcher: FairnessMatcher, liveness: Sequence[Property]

@@ -11,14 +11,14 @@ from quorate.tla.direct.model.lowering import Lowering
 from quorate.tla.errors import Unsupported
 from quorate.tla.resolve.closures import Closure, is_liveness
 from quorate.tla.resolve.expressions import Level, Op
-from quorate.tla.resolve.left_out import name_of, refuse_kept_uses, weakened_parts
+from quorate.tla.resolve.left_out import name_of, require_exact_names, weakened_parts
 from quorate.tla.resolve.model import Model
 
 
 class TemporalConjuncts:
     """The conjuncts beside `Init` and `[][Next]_vars`. `left_out` has the names that have removed a formula.
 
-    Raises Unsupported if such a name also stands for a formula that stays.
+    Raises Unsupported if such a name also stands for a formula that stays, or for two definitions.
     """
 
     def __init__(self, model: Model, without: Collection[str]) -> None:
@@ -29,7 +29,7 @@ class TemporalConjuncts:
         for formula, outer in zip(behaviour.others, behaviour.names_of_others, strict=True):
             self.left_out |= self._names & {*outer, *self._names_within(formula)}
             self._kept += [formula] * self._names.isdisjoint(outer)
-        refuse_kept_uses(model, self.left_out)
+        require_exact_names(model, self.left_out)
 
     def lower(self, lowering: Lowering) -> list[Node]:
         return [self._lower(lowering, formula) for formula in self._kept]

@@ -12,6 +12,7 @@ from quorate.source import Span
 from quorate.support.frozen import frozen
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Level, Op
+from quorate.tla.resolve.left_out import name_of
 from quorate.tla.translate.behaviour.cases import Case, split_cases
 from quorate.tla.translate.expressions.formulas import Formulas, enabled_variables
 from quorate.tla.translate.operations import sets
@@ -60,9 +61,10 @@ class Conjunct:
     def split(self, formulas: Formulas) -> Iterator[Conjunct]:
         """Yield its conjuncts, with quantifiers only around fairness conditions."""
         formula = self.formula
+        names = (*self.names, name) if (name := name_of(formula)) else self.names
         if (following := formulas.parameters.unfold_once(formula)) is not None:
             formulas.count_work(formula.expr.span)
-            yield from Conjunct(following, self.bounds, (*self.names, formula.expr.data.name)).split(formulas)
+            yield from Conjunct(following, self.bounds, names).split(formulas)
         elif formula.op is Op.AND:
             for part in formula.parts:
                 yield from replace(self, formula=part).split(formulas)
@@ -70,10 +72,8 @@ class Conjunct:
             [bound], body = formulas.bind_names(_with_premise_in_set(formula))
             inner = [*Conjunct(body, (*self.bounds, bound), self.names).split(formulas)] if bound[0].type else []
             yield from inner if all(conjunct.is_fairness for conjunct in inner) else [self]
-        elif self.is_fairness and isinstance(action := formula.expr.args[0].args[0].data, Definition):
-            yield replace(self, names=(*self.names, action.name))
         else:
-            yield self
+            yield replace(self, names=names)
 
     @property
     def is_fairness(self) -> bool:
