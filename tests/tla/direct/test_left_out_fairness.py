@@ -119,6 +119,15 @@ def test_a_proof_does_not_rely_on_a_copy_of_the_fairness(copy, tmp_path, capsys)
     assert "cannot leave out this use of `Next`" in capsys.readouterr().err
 
 
+@pytest.mark.parametrize("command", ["check", "prove", "import"])
+def test_a_copy_of_the_fairness_within_a_recursion_is_refused(command, tmp_path, capsys):
+    text = "VARIABLE x\nNext == x = 0 /\\ x' = 1\nL == <>(x = 1)\nLRanking == 1 - x\n"
+    text += "RECURSIVE F(_)\nF(n) == IF n = 0 THEN TRUE ELSE WF_x(Next) /\\ F(n - 1)\n"
+    text += "Spec == x = 0 /\\ [][Next]_x /\\ WF_x(Next) /\\ F(2)\n-- SPECIFICATION Spec PROPERTY L"
+    assert run([command, written(tmp_path, text), "--without", "Next"]) == 2
+    assert ("defined by themselves" if command == "prove" else "a recursive temporal") in capsys.readouterr().err
+
+
 _TWO_STEPS = r"""VARIABLES a, b
 I == INSTANCE Part
 Step == a = 0 /\ a' = 1 /\ UNCHANGED b

@@ -71,6 +71,8 @@ class NormalForm:
         span = formula.expr.span
         if formula.level < Level.TEMPORAL:
             return self._non_temporal_clauses(formula, positive)
+        if op is Op.CALL and formula.operator()[0].is_recursive:
+            raise Unsupported("a recursive temporal formula is not supported", span, "write it with `\\A` or `\\E`")
         if (following := formula.unfold_once()) is not None:
             self._formulas.count_work(span)
             return self.clauses(following, positive)
