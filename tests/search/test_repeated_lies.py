@@ -130,8 +130,8 @@ def test_the_bound_is_named_if_only_the_errors_of_a_ghost_need_it():
 
 @pytest.mark.parametrize("how", ["", pytest.param(" by hunt", marks=[pytest.mark.slow, pytest.mark.compiler])])
 def test_the_bound_is_named_if_only_the_follow_up_meets_it(how):
-    use = "ghost told: 0..1 = 0\nafter Eve.lie Pay\n    told := told + 1\ninvariant P\n    not sent Close"
-    lines = f"check P\n    expect violated P{how}"
+    use = COUNTER + "invariant P\n    not sent Close\ninvariant Q\n    told <= 2"
+    lines = f"check P, Q\n    expect violated P{how}"
     verdict = shop("reordering", "early", use, lines).check()
     assert (verdict.unchecked, bounds(verdict)) == (("repeated lies",), ["equal lies in transit <= 1"])
 

@@ -52,7 +52,7 @@ def test_a_seed_repeats_a_hunt_on_any_threads_and_with_an_emptied_heap(tmp_path,
     [
         (_COUNTER + "Low == x < 5\nInv == x < 5\n-- INVARIANT Inv CONSTRAINT Low", "violated", 5),
         (_COUNTER + "Low == x < 5\nP == [][x < 4]_x\n-- PROPERTY P CONSTRAINT Low", "violated", 5),
-        (_FORK + "Inv == 1 \\div (1 - x) > 0\n-- INVARIANT Inv", "violated", 1),
+        (_FORK + "Inv == 1 \\div ((1 - x) * (1 - x)) > x\n-- INVARIANT Inv", "violated", 1),
         (_FORK + "Inv == x = 0 \\/ Head(<<>>)\n-- INVARIANT Inv", "error", 1),
         (
             _COUNTER.replace("x + 1", "x + 1 /\\ (x' > 0 \\/ Head(<<>>) = x')") + "I == x < 4\n-- INVARIANT I",
