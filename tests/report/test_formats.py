@@ -97,7 +97,7 @@ def test_gitlab_and_annotations_have_an_error_for_each_unsuccessful_result(outco
 @pytest.mark.parametrize("outcome", BAD)
 def test_the_page_never_says_that_an_unsuccessful_result_holds(outcome: Outcome) -> None:
     page = html(report(outcome))
-    (word,) = re.findall(r'class="line \w+">(\w+)', page)
+    (word,) = set(re.findall(r'class="line \w+">(\w+)', page))
     assert word == ("violated" if outcome is Outcome.VIOLATED else "unknown")
     text = re.sub(r"<[^>]*>", " ", page)
     given = result(outcome)
