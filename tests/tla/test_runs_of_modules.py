@@ -410,7 +410,7 @@ def test_the_replay_of_a_step_evaluates_no_stuttering(quorate, action):
 
 @pytest.mark.parametrize(("bound", "result"), [(4, "after 2 steps"), (20, "step +holds")])
 def test_an_invariant_behind_a_false_guard_leaves_the_steps_their_result(quorate, bound, result):
-    module = LEAPS + f"Mix == [](x # 3) /\\ [](6 \\div (x - 3) < 9) /\\ [][x # 3 \\/ x' < {bound}]_x\n"
+    module = LEAPS + f"Mix == [](x # 3) /\\ [](6 \\div (x - 3)^2 < 9) /\\ [][x # 3 \\/ x' < {bound}]_x\n"
     _, out, _ = quorate("check --continue", "PROPERTY Mix", module=module)
     assert re.search(f"Mix_step +{result}", out) and "undefined" not in out
 
