@@ -102,6 +102,7 @@ def test_a_search_with_full_memory_uses_the_metadir(tlc, little_memory):
     assert [path.name for path in Path("meta").iterdir()] == ["notes"]
 
 
+@pytest.mark.costly
 @pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")
 def test_a_search_with_few_addresses_continues_on_disk(tmp_path):
     """The values need more than the quarter of the addresses that a heap gets."""

@@ -258,6 +258,7 @@ def test_coverage_of_the_paxos_scenarios() -> None:
     assert {"action propose", "reachable TwoBallotsChoose", "path Acceptor.on Accept"} <= covered
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_coverage_of_the_raft_scenarios() -> None:
     suite = scenarios("raft", "two_servers", 3_000)
@@ -269,6 +270,7 @@ def test_coverage_of_the_raft_scenarios() -> None:
     assert sum(goal.startswith("path ") for goal in covered) >= 18
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_coverage_of_the_zab_scenarios() -> None:
     suites = [scenarios(case.spec, case.instance, case.states) for case in CASES if case.spec == "zab_election"]

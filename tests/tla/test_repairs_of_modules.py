@@ -92,6 +92,7 @@ def test_infer_assumes_only_what_is_needed_and_does_not_prove_a_mutant(text, ass
     assert not mutant.proved and mutant.verdict.violations
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     ("text", "imports", "proofs"),
     [(RING, 3, 2), (LOCK, 4, 4), (replaced(LOCK, ("{a, b}", '{"a", "b"}')), 5, 5)],

@@ -68,6 +68,7 @@ def relay(tmp_path, formula, settings=""):
     return written(tmp_path, _RELAY.replace("FORMULA", formula) + f"-- {settings}")
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize(
     ("formula", "is_violated"),
     [
@@ -90,6 +91,7 @@ def test_each_form_is_hunted_in_endless_states(formula, is_violated, tmp_path):
     assert is_violated or "found no fair run that violates Live, which proves nothing" in " ".join(verdict.notes)
 
 
+@pytest.mark.costly
 def test_a_seed_repeats_a_run_on_any_threads_and_with_an_emptied_heap(tmp_path, monkeypatch):
     path = relay(tmp_path, "x = 4 ~> x = 0")
     (first,) = hunted(path).violations
