@@ -101,3 +101,8 @@ class ProgramVerdict(HasOutcome):
     seconds: float = 0.0
     cut: Cut = ""
     shortened: str = ""
+
+    @property
+    def passed(self) -> bool:
+        """Whether each run that was judged conforms. Other runs may still fail."""
+        return super().passed
