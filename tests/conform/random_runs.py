@@ -220,6 +220,27 @@ def random_run(rng: random.Random) -> Run:
     return Run(writer, (head, *events), silent)
 
 
+def random_burst(rng: random.Random) -> Run:
+    """Return a trace in which one input sends equal messages, and another node receives some of them in any order."""
+    writer = little(rng.choice(NETWORKS), False, "")
+    head = writer.header(next(iter(writer.driver.initial())))
+    one, other = head["nodes"]["Node"]
+    kinds = rng.choice(("MM", "MMM", "NMNM", "NMNM", "NMNM", "NMMN", "BBB"))
+    fields = {kind: rng.choice(({}, {}, {"v": 1})) for kind in "MNB"}
+    sent = [
+        {"id": f"m{i}", "type": kind, "fields": fields[kind]} | ({} if kind == "B" else {"to": other})
+        for i, kind in enumerate(kinds)
+    ]
+    events: list[Json] = [{"node": one, "sent": sent}]
+    equal = [each for each in sent if each["type"] == kinds[0]]
+    received = rng.choices(sent, k=2) if rng.random() < 0.3 else rng.sample(equal, len(equal))
+    for x, message in enumerate(received):  # an `N` must have the `x` of its receiver
+        events.append({"node": other, "is": {"x": x}})
+        events.append({"node": other, "action": f"on {message['type']}", "received": message["id"], "is": {"x": x}})
+    head = {"trace": 1, "nodes": head["nodes"], "messages": True, "ordered": True, "inputs": True}
+    return Run(writer, (head, *events), SILENT[:1])
+
+
 def as_inputs(events: Iterable[Json], rng: random.Random) -> Iterator[Json]:
     """Join some steps of a node to one input, and leave out most names."""
     last: Json = {}

@@ -19,9 +19,10 @@ from quorate.conform.resolve.events import ResolvedEvent
 from quorate.conform.resolve.members import EventForm
 from quorate.conform.resolve.patterns import MessagePattern, possible_broadcasts, unchecked_end
 from quorate.conform.stepping.action_bodies import always_sends
-from quorate.conform.stepping.folding import UndecidedStep
+from quorate.conform.stepping.folding import UndecidedStep, surely_equal
 from quorate.conform.stepping.single_step import TakenStep
 from quorate.interpret.domains import Value
+from quorate.language import ir
 
 MAX_SILENT = 4
 """The number of silent steps in a row that are tried, unless the map file has `most_hidden`."""
@@ -54,6 +55,9 @@ class InputSteps:
         self._silent = {number for number in silent if self._may_be_silent[number]}
         self._max_silent, self._defers = max_silent, defers
         self.needs_more = False
+        breaks = any(action.origin is ir.Origin.BREAK_CONNECTIONS for action in spec.actions)
+        # The kinds of messages that can leave the network within an input, without being received.
+        self._removable = self._matcher.transit_kinds if breaks else frozenset[str]().union(*steps.seen_losses)
 
     def runs_after_event(self, run: Hypothesis, resolved: ResolvedEvent, tried: list[Attempt]) -> Iterator[Hypothesis]:
         """Like `Successors.runs_after_event`. Silent steps can also come before a fault of a node that is up.
@@ -185,7 +189,7 @@ class InputSteps:
                 is_used = False
                 if isinstance(result, TakenStep):
                     sent = self._matcher.sent_messages(here.run.state, result)
-                    for chosen in self._possible_sends(here.unsent, patterns, sent) if sent or is_core else ():
+                    for chosen in self._possible_sends(here, resolved, part, sent) if sent or is_core else ():
                         own = part._replace(sent=_listed_messages(resolved, chosen))
                         unsent = tuple(send for send in here.unsent if send not in chosen)
                         for run in self.steps.runs_after_step(here.run, own, result):
@@ -205,21 +209,65 @@ class InputSteps:
         return [given for i, given in enumerate(found) if given not in found[:i]]
 
     def _possible_sends(
-        self, unsent: Sequence[_Send], patterns: Sequence[MessagePattern], sent: SentMessages
+        self, here: _Progress, resolved: ResolvedEvent, part: ResolvedEvent, sent: SentMessages
     ) -> Iterator[list[_Send]]:
-        """The choices of listed messages that may be those of a step, the largest first."""
+        """Yield the choices of unsent messages that may be those of the step `part`, the largest first."""
+        patterns = [(resolved.sent or ())[send[0]][1] for send in here.unsent]
         fitting = [{i for i, p in enumerate(patterns) if p.kind == kind and p.fits(message)} for kind, message in sent]
         if not all(fitting):
             return
         forced = {i for each in fitting if len(each) == 1 for i in each}
         optional = sorted(set[int]().union(*fitting) - forced)
-        repeats = any(kind not in self._matcher.transit_kinds for kind, _ in sent)  # a set can merge equal messages
-        sizes = range(len(optional) if repeats else len(sent) - len(forced), -1, -1)
-        choices = (more for size in sizes for more in combinations(optional, size))
+        most = len(sent) - len(forced)
+        if optional:  # a set can merge equal messages, and several copies can be one broadcast
+            merged = self._matcher.uncounted_kinds(part)
+            if any(patterns[i].kind in merged or patterns[i].copy_for for i in optional):
+                most = len(optional)
+        groups = self._interchangeable_groups(here, resolved, optional)
+        choices = (more for size in range(most, -1, -1) for more in _first_members(groups, size))
         for more in islice(choices, MAX_ASSIGNMENTS):
             if self._keeps_queue_order(chosen := forced.union(more), patterns):
-                yield [unsent[i] for i in sorted(chosen)]
+                yield [here.unsent[i] for i in sorted(chosen)]
         self._messages.cut |= next(choices, None) is not None
+
+    def _interchangeable_groups(
+        self, here: _Progress, resolved: ResolvedEvent, numbers: Iterable[int]
+    ) -> list[list[int]]:
+        """Group these unsent messages so that it makes no difference which member of a group a step sends.
+
+        The members have equal fields and receivers, so a step that can send one can send each. Swap two of them in a
+        run: the states stay the same, and only two ids change their steps. Later events know of an id only its content,
+        and whether and where it is in transit. A member either has no id that they use, or it keeps all three:
+
+        * The trace gives its whole content, and no other message has its id.
+        * It is in transit when the input ends, since no step of the input can remove it.
+        * A set or bag has no positions. In a queue, the earlier of two equal messages must be sent first anyway.
+
+        So both runs have the same future, even if the two messages are received, lost or duplicated at different times.
+        Each id keeps its own receipts. It is therefore enough to send the members of a group in their order.
+        """
+        groups: list[tuple[object, list[int]]] = []
+        for i in numbers:
+            copies = ((resolved.sent or ())[position] for position in here.unsent[i])
+            key = [(pattern, name if self._id_matters(resolved, name, pattern) else None) for name, pattern in copies]
+            if (group := next((members for other, members in groups if surely_equal(key, other)), None)) is None:
+                groups.append((key, group := []))
+            group.append(i)
+        return [members for _, members in groups]
+
+    def _id_matters(self, resolved: ResolvedEvent, name: str | None, pattern: MessagePattern) -> bool:
+        """Whether an event may depend on which step of the input has sent this id; see `_interchangeable_groups`."""
+        survey, kind = self.steps.survey, pattern.kind
+        if name is None or not (survey.is_piece or self._messages.count_receipts(name)):
+            return False
+        if pattern.full is None or name in survey.repeated or name == resolved.received or kind in self._removable:
+            return True
+        assert resolved.node is not None
+        return (
+            kind in self._matcher.transit_kinds
+            and self._messages.is_for(resolved.node, kind, pattern.full)
+            and any(self.steps.driver.spec.actions[each.action].message == kind for each in resolved.core or ())
+        )
 
     def _keeps_queue_order(self, chosen: Collection[int], patterns: Sequence[MessagePattern]) -> bool:
         """Whether no chosen message overtakes an earlier one in its queue."""
@@ -242,6 +290,18 @@ def _initial_progress(run: Hypothesis, resolved: ResolvedEvent) -> Iterator[_Pro
         sends = [*(tuple(group) for group in groups if group not in may_differ), *((i,) for i in chain(*may_differ))]
         unchecked = (unchecked_end("to", patterns[group[0]].kind).text for group in may_differ)
         yield _Progress(replace(run, not_done=run.not_done.union(unchecked)), tuple(sorted(sends)), needs_core)
+
+
+def _first_members(groups: Sequence[Sequence[int]], size: int) -> Iterator[tuple[int, ...]]:
+    """Yield each way to take `size` members in all, as some of the first members of each group."""
+    if not size:
+        yield ()
+        return
+    later = sum(map(len, groups))
+    for i, group in enumerate(groups):
+        later -= len(group)
+        for taken in range(min(size, len(group)), max(0, size - later - 1), -1):
+            yield from ((*group[:taken], *rest) for rest in _first_members(groups[i + 1 :], size - taken))
 
 
 def _listed_messages(resolved: ResolvedEvent, sends: Iterable[_Send]) -> tuple[tuple[str | None, MessagePattern], ...]:

@@ -324,12 +324,13 @@ class MessageMatcher:
         left, copies = run.known[name]
         for copy in distinct(each for each in copies if each[2] == 0):
             kind, message, _ = copy
-            if self._is_for(node, kind, message) and (not content or (content.kind == kind and content.fits(message))):
+            if self.is_for(node, kind, message) and (not content or (content.kind == kind and content.fits(message))):
                 rest = mark_gone(copies, copy) if kind in self.matcher.transit_kinds else copies
                 known = _with_receipts_left(run.known, name, left - 1, rest)
                 yield replace(run, state=self._forget_messages(run.state, known, copies, ()), known=known)
 
-    def _is_for(self, node: tuple[str, int], kind: str, message: Value) -> bool:
+    def is_for(self, node: tuple[str, int], kind: str, message: Value) -> bool:
+        """Whether the message is addressed to this node, or to none."""
         receiver = next(each.receiver for each in self.driver.spec.messages if each.name == kind)
         return receiver is None or (receiver == self.resolver.roles[node[0]] and message[-1] == node[1])
 

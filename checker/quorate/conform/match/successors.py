@@ -88,7 +88,7 @@ class Successors:
         lost = {str(action.message) for action in spec.actions if action.kind == "lose"}
         self._lost_heads = {kind for kind in lost if transit.kinds[kind] == "fifo"}
         exact = (transit_variables_read(spec, action) for action in replace_transit_reads_by_sent(spec).actions)
-        self._seen_losses = [{k for k in lost if spec.variables[transit.places[k]].name in read} for read in exact]
+        self.seen_losses = [{k for k in lost if spec.variables[transit.places[k]].name in read} for read in exact]
 
     def _growing_choices(self, action: ir.ActionDecl, growing: Set[str]) -> Iterator[_Choice]:
         """The choices among all values of a type that can grow."""
@@ -282,7 +282,7 @@ class Successors:
         """
         ends_round = [self.driver.spec.actions[number].origin for number in actions] == [ir.Origin.NEXT_ROUND]
         yield self._lose_all(run) if ends_round else run
-        if seen := {kind for number in actions for kind in self._seen_losses[number]}:
+        if seen := {kind for number in actions for kind in self.seen_losses[number]}:
             yield from self._runs_with_any_losses(run, seen)
         if not self._lost_heads or not any(self.driver.spec.actions[number].is_handler for number in actions):
             return
@@ -296,7 +296,7 @@ class Successors:
     def _head_losses(self, run: Hypothesis, name: str | None) -> Iterator[tuple[Hypothesis, _Ends]]:
         """The losses at the heads of queues; if the message with this id is known, only in its queues."""
         losses = self._single_losses(run, self._lost_heads)
-        if name is None or any(self._seen_losses) or (copies := run.copies(name)) is None:
+        if name is None or any(self.seen_losses) or (copies := run.copies(name)) is None:
             yield from losses
         elif any(place > 0 for *_, place in copies):
             yield from ((lost, ends) for lost, ends in losses if lost.copies(name) != copies)
