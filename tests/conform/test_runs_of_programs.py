@@ -3,6 +3,7 @@
 import pickle
 import random
 from collections import Counter
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -19,7 +20,7 @@ from quorate.verdict import Conforms
 
 from tests.catalogue import seeds
 from tests.conform.checking import Json, check, raft, spec_of
-from tests.conform.random_runs import random_run
+from tests.conform.random_runs import Run, random_burst, random_run
 
 YES, NO, UNKNOWN = Conforms.YES, Conforms.NO, Conforms.UNKNOWN
 
@@ -125,6 +126,64 @@ def test_a_sent_message_gives_the_parameters() -> None:
     holding = *GRANTED, {"node": "a", "action": "take"}
     (obstacle,) = run(HEAD, *holding, {**ship(last=300), "action": "ship"}).answer.fault.obstacles
     assert dict(obstacle.arguments)["b"] == 300 and not obstacle.others
+
+
+PARTS = """
+spec Parts
+sort Node
+order Number from zero
+record Range(low: Number, high: Number)
+record Outer(flag: Bool, range: Range?)
+enum Part = nothing, some(low: Number, high: Number), other(end: Number)
+message Missing(part: {type}) from Node
+network lossy, duplicating, reordering
+role Node
+    action ask(a in Number, b in Number, is_short in Bool)
+        require b < a
+        let whole = Range(a, b)
+        if is_short
+            send Missing({short})
+        else
+            send Missing({long})
+"""
+RANGE = {"low": 7, "high": 300}
+
+
+@pytest.mark.parametrize(
+    ("type_", "short", "long", "logged"),
+    [
+        ("Range", "Range(a, b)", "whole", RANGE),
+        ("Range?", "none", "whole", RANGE),
+        ("Outer", "Outer(false, Range(b, a))", "Outer(true, Range(a, b))", {"flag": True, "range": RANGE}),
+        ("Part", "other(a)", "some(a, b)", {"case": "some", **RANGE}),
+        ("Seq[0..2, Number]", "[a, b]", "[a, b]", [7, 300]),
+    ],
+)
+def test_the_parts_of_a_field_give_the_parameters(type_: str, short: str, long: str, logged: Json) -> None:
+    checker = RunChecker(spec_of(PARTS.format(type=type_, short=short, long=long)))
+    event = {"node": "a", "action": "ask", "sent": [{"type": "Missing", "fields": {"part": logged}}]}
+    (obstacle,) = checker.check([HEAD, event]).answer.fault.obstacles
+    assert obstacle.arguments == (("a", 7), ("b", 300)) and not obstacle.others
+
+
+@pytest.mark.parametrize(
+    ("type_", "short", "long", "logged", "expected"),
+    [
+        ("Number?", "none", "a", None, YES),
+        ("Number?", "b", "b", None, NO),
+        ("Range", "Range(a, b)", "Range(b, a)", {"low": 1, "high": 2}, YES),
+        ("Part", "other(b)", "some(a, b)", {"case": "other", "end": 1}, YES),
+        ("Part", "other(b)", "some(a, b)", "nothing", NO),
+        ("Seq[0..2, Number]", "[a, b]", "[a, b]", [1], NO),
+    ],
+)
+def test_a_part_gives_no_parameter_that_may_be_wrong(
+    type_: str, short: str, long: str, logged: Json, expected: Conforms
+) -> None:
+    spec = spec_of(PARTS.format(type=type_, short=short, long=long))
+    event = {"node": "a", "action": "ask", "sent": [{"type": "Missing", "fields": {"part": logged}}]}
+    checker = RunChecker(spec, options=ConformanceOptions(overrides={"Number": "3"}))
+    assert checker.check([HEAD, event]).answer.answer is expected
 
 
 def test_a_field_gives_no_parameter_outside_of_its_range() -> None:
@@ -236,6 +295,73 @@ def test_an_invalid_run_is_an_error(lines: list[Json], text: str) -> None:
 def test_all_files_need_inputs(tmp_path: Path) -> None:
     with pytest.raises(SpecError, match="only some of the files"):
         check(tmp_path, spec_of(LOCK.format(network="fifo")), [INPUTS], [HEAD, ask()])
+
+
+BEATS = """
+spec Beats
+sort Node
+message Beat(n: 0..1) from Node to Node
+network {network}
+role Node
+    durable n: 0..1 = 0
+    durable heard: 0..1 = 0
+    action raise_n
+        n := 1
+    action beat(p in Node)
+        send Beat(n) to p
+    on Beat(m)
+        heard := m.n
+{more}
+"""
+
+
+def beats(*events: Json, network: str, more: str = "") -> Conforms:
+    checker = RunChecker(spec_of(BEATS.format(network=network, more=more)), NameMap(hidden=("Node.raise_n",)))
+    return checker.check([INPUTS, *events]).answer.answer
+
+
+def receipt(name: str, **more: Json) -> Json:
+    return {"node": name[0], "action": "on Beat", "received": name, **more}
+
+
+@pytest.mark.parametrize(
+    ("network", "received"),
+    [("lossy, duplicating, reordering", "b19 c3 b0 b19"), ("reordering", "b19 c3 b0"), ("lossy, fifo", "b0 c3 b19")],
+)
+def test_an_input_can_send_many_equal_messages(network: str, received: str) -> None:
+    sent = [message(f"{to}{i}", "Beat", to, n=0) for i in range(20) for to in "bc"]
+    assert beats({"node": "a", "sent": sent}, *map(receipt, received.split()), network=network) is YES
+
+
+@pytest.mark.parametrize(("network", "received"), [("reordering", "b2 b0 b2"), ("lossy, fifo", "b2 b1")])
+def test_each_of_several_equal_messages_arrives_as_its_network_allows(network: str, received: str) -> None:
+    sent = [message(f"b{i}", "Beat", "b", n=0) for i in range(12)]
+    assert beats({"node": "a", "sent": sent}, *map(receipt, received.split()), network=network) is NO
+
+
+def test_messages_that_omit_a_field_are_not_interchangeable() -> None:
+    sent = {"node": "a", "sent": [message(name, "Beat", "b") for name in ("b0", "b1")]}
+    later = receipt("b0", **{"is": {"heard": 1}}), receipt("b1", **{"is": {"heard": 0}})
+    assert beats(sent, *later, network="reordering") is YES
+
+
+@pytest.mark.parametrize("kept", ["b0", "b1"])
+def test_equal_messages_are_not_interchangeable_if_one_is_lost_within_the_input(kept: str) -> None:
+    more = """
+    action probe(p in Node)
+        require n == 0
+        n := 1
+        send Probe to p
+    on Probe
+        skip
+message Probe from Node to Node
+action give_up(p in Node, q in Node)
+    require p.n == 1 and not flying Probe
+    send Probe from p to q
+"""
+    sent = {"node": "a", "action": "give_up", "sent": [message(name, "Probe", "b") for name in ("b0", "b1")]}
+    checker = RunChecker(spec_of(BEATS.format(network="lossy, reordering", more=more)), NameMap(hidden=("Node.beat",)))
+    assert checker.check([INPUTS, sent, {**receipt(kept), "action": "on Probe"}]).answer.answer is YES
 
 
 REPLIES = """
@@ -458,10 +584,10 @@ def test_a_spec_from_another_process_has_the_branches_of_its_base(tmp_path: Path
 # --- the comparison with all behaviours -------------------------------------------------------------
 
 
-def compared(chosen: range, **options: Any) -> Counter[Conforms]:
+def compared(chosen: range, draw: Callable[[random.Random], Run] = random_run, **options: Any) -> Counter[Conforms]:
     answers = Counter[Conforms]()
     for seed in chosen:
-        trace = random_run(random.Random(seed))
+        trace = draw(random.Random(seed))
         if (expected := trace.expected(options.get("invariants", True))) is not None:
             found = trace.found(**options).answer
             assert found in (UNKNOWN, YES if expected else NO), seed
@@ -477,6 +603,13 @@ def compared(chosen: range, **options: Any) -> Counter[Conforms]:
 def test_random_runs_have_the_answer_of_the_oracle(first: int) -> None:
     answers = compared(range(first, first + 100))
     assert answers[YES] >= 50 and answers[NO] >= 15
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("first", seeds(range(0, 900, 20), 1))
+def test_random_bursts_of_equal_messages_have_the_answer_of_the_oracle(first: int) -> None:
+    answers = compared(range(first, first + 20), random_burst)
+    assert answers[YES] and answers[NO]
 
 
 @pytest.mark.costly

@@ -3,12 +3,20 @@
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import cached_property
+from typing import Final
 
 from quorate.conform.resolve.actions import Candidate
 from quorate.conform.resolve.events import EventResolver, ResolvedEvent
 from quorate.conform.resolve.patterns import MessagePattern, ambiguous_kinds, possible_broadcasts
 from quorate.conform.resolve.places import END, KnownValue, replace_at, value_at
-from quorate.conform.stepping.action_bodies import merged_sends, parameters_in_messages, sent_kinds, written_variables
+from quorate.conform.stepping.action_bodies import (
+    MessageShape,
+    Positions,
+    merged_sends,
+    message_shapes,
+    sent_kinds,
+    written_variables,
+)
 from quorate.conform.stepping.folding import UndecidedStep, surely_equal
 from quorate.conform.stepping.single_step import Driver, TakenStep
 from quorate.interpret.display import to_value
@@ -24,6 +32,8 @@ SentMessages = tuple[tuple[str, Value], ...]
 
 Difference = tuple[str, Value, Value, ty.Type]
 """The name of a part of the state, its value in the spec, its value in the trace, and its type."""
+
+_ABSENT: Final = object()  # None is the value `none`
 
 
 @frozen
@@ -65,23 +75,31 @@ class EventMatcher:
 
     def with_shown_parameters(self, candidate: Candidate, pattern: MessagePattern) -> Candidate:
         """The candidate, with the values that its parameters must have if it sends this message."""
-        if not (binders := self._parameters_in_messages[candidate.action].get(pattern.kind)):
+        if not (shapes := self._message_shapes[candidate.action].get(pattern.kind)):
             return candidate
+        fields = dict(pattern.places)
+        possible = [each for each in shapes if all(_part_at(fields, at) in (case, _ABSENT) for at, case in each.cases)]
+        common = frozenset.intersection(*(each.parameters for each in possible or shapes))
+        binders = {binder.uid: binder for binder in self.driver.spec.actions[candidate.action].parameters}
         shown = {
-            binder.uid: value
-            for i, value in pattern.places
-            if (binder := binders.get(i)) and binder.uid not in candidate.given and self._is_in_range(binder, value)
+            uid: value
+            for at, uid in sorted(common)
+            if uid not in candidate.given
+            and (value := _part_at(fields, at)) is not _ABSENT
+            and self._is_in_range(binders[uid], value)
         }
         return Candidate(candidate.action, {**candidate.given, **shown}, candidate.picks) if shown else candidate
 
     def _is_in_range(self, binder: ir.Binder, value: Value) -> bool:
-        """The range of a field can be wider than that of the parameter."""
+        """Whether a parameter can have the value of a field, which can have a wider range, or be optional."""
+        if value is None:
+            return isinstance(binder.type, ty.Option)
         outside = self.domains.range_checker(binder.type)
         return outside is None or outside(value) is None
 
     @cached_property
-    def _parameters_in_messages(self) -> list[dict[str, dict[int, ir.Binder]]]:
-        return [parameters_in_messages(self.driver.spec, action) for action in self.driver.spec.actions]
+    def _message_shapes(self) -> list[dict[str, list[MessageShape]]]:
+        return [message_shapes(self.driver.spec, action) for action in self.driver.spec.actions]
 
     def required_effects(self, resolved: ResolvedEvent, state: State) -> tuple[set[int], set[str]]:
         """The variables that the step of an event must change, and the kinds of messages that it must send."""
@@ -356,6 +374,16 @@ class EventMatcher:
             if binder.name == name:
                 return binder.type in values and bool(value == values[binder.type])
         return any(value is None for value in values.values())
+
+
+def _part_at(fields: Mapping[int, Value], at: Positions) -> Value:
+    """Return a part of a message; `_ABSENT` if its field is not known, or if the value has no such part."""
+    value = fields.get(at[0], _ABSENT)
+    for position in at[1:]:
+        if not isinstance(value, tuple) or position >= len(value):
+            return _ABSENT
+        value = value[position]
+    return value
 
 
 def _differs(state: State, change: KnownValue) -> bool:

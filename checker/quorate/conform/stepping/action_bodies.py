@@ -1,6 +1,7 @@
 """The statements of actions, through branches and procedures."""
 
 from collections.abc import Container, Iterable, Iterator
+from typing import NamedTuple
 
 from quorate.language import ir, traverse
 from quorate.language import types as ty
@@ -41,11 +42,11 @@ def sent_kinds(spec: ir.Spec, action: ir.ActionDecl, but: Container[str] = ()) -
 
 def _built_messages(
     spec: ir.Spec, action: ir.ActionDecl, but: Container[str] = ()
-) -> Iterator[tuple[str, tuple[ir.Expr, ...]]]:
-    """The kind and the fields of each message that an action builds."""
+) -> Iterator[tuple[str, ir.Construct]]:
+    """Yield each message that an action builds, with its kind."""
     values = (s.value for s in statements(spec, action.body) if isinstance(s, ir.Assign) and s.variable not in but)
     exprs = (e for value in values for e in traverse.subterms(value))
-    return ((e.type.name, e.fields) for e in exprs if isinstance(e, ir.Construct) and isinstance(e.type, ty.Message))
+    return ((e.type.name, e) for e in exprs if isinstance(e, ir.Construct) and isinstance(e.type, ty.Message))
 
 
 def always_sends(action: ir.ActionDecl) -> bool:
@@ -62,22 +63,52 @@ def always_sends(action: ir.ActionDecl) -> bool:
     return False
 
 
-def parameters_in_messages(spec: ir.Spec, action: ir.ActionDecl) -> dict[str, dict[int, ir.Binder]]:
-    """By kind and position, the parameter that is this field in each such message that the action sends."""
+type Positions = tuple[int, ...]
+"""The way to a part of a message: the position of a field, and then those within its records and sequences."""
+
+
+class MessageShape(NamedTuple):
+    """A message as an action builds it: the parts that are `parameters`, and the constants that tell `cases` apart."""
+
+    parameters: frozenset[tuple[Positions, int]]  # with their uids
+    cases: frozenset[tuple[Positions, int | None]]  # the case of an enum, a Boolean, or `none`
+
+
+def message_shapes(spec: ir.Spec, action: ir.ActionDecl) -> dict[str, list[MessageShape]]:
+    """Return the shapes of all messages that the action may send, by kind, for the kinds that contain a parameter."""
     if any(variable.kind == "queued" for variable in spec.variables):  # a step also sends what others have built
         return {}
     parameters = {binder.uid: binder for binder in action.parameters}
-    layouts = {message.name: message.layout for message in spec.messages}
-    found: dict[str, dict[int, ir.Binder]] = {}
-    for kind, fields in _built_messages(spec, action):
-        named = {i: parameters[e.uid] for i, e in enumerate(fields) if isinstance(e, ir.Local) and e.uid in parameters}
-        earlier = found.get(kind, named)
-        found[kind] = {
-            i: binder
-            for i, binder in named.items()
-            if earlier.get(i) is binder and _have_same_values(binder.type, layouts[kind][i][1])
-        }
-    return found
+    lets = {s.binder.uid: s.value for s in statements(spec, action.body) if isinstance(s, ir.Let)}
+    layouts: dict[ty.Type, tuple[tuple[str, ty.Type], ...]] = {ty.Message(m.name): m.layout for m in spec.messages}
+    layouts |= {ty.Record(record.name): record.fields for record in spec.records}
+
+    def leaves(expr: ir.Expr, declared: ty.Type, at: Positions) -> Iterator[tuple[Positions, ir.Expr]]:
+        match expr, declared:
+            case ir.Local(uid=uid), _ if uid in lets:
+                yield from leaves(lets[uid], declared, at)
+            case ir.Local(uid=uid), _ if uid in parameters and _have_same_values(parameters[uid].type, declared):
+                yield at, expr
+            case (ir.Const(), ty.Enum() | ty.Bool()) | (ir.NoneValue(), ty.Option()):
+                yield at, expr
+            case ir.Lift(operand=operand), ty.Option(item):
+                yield from leaves(operand, item, at)
+            case ir.Construct(fields=fields), _ if declared in layouts:
+                for i, (part, (_, type_)) in enumerate(zip(fields, layouts[declared], strict=True)):
+                    yield from leaves(part, type_, (*at, i))
+            case ir.SeqLiteral(items=items), ty.Seq(_, item):
+                for i, part in enumerate(items):
+                    yield from leaves(part, item, (*at, i))
+
+    found: dict[str, list[MessageShape]] = {}
+    for kind, message in _built_messages(spec, action):
+        parts = list(leaves(message, ty.Message(kind), ()))
+        named = frozenset((at, e.uid) for at, e in parts if isinstance(e, ir.Local))
+        cases = frozenset(
+            (at, e.value if isinstance(e, ir.Const) else None) for at, e in parts if not isinstance(e, ir.Local)
+        )
+        found.setdefault(kind, []).append(MessageShape(named, cases))
+    return {kind: shapes for kind, shapes in found.items() if any(each.parameters for each in shapes)}
 
 
 def _have_same_values(one: ty.Type, other: ty.Type) -> bool:
