@@ -287,7 +287,7 @@ def test_the_saved_plan_has_the_same_last_requests_as_its_run():
     plan = replace(prepared.first, items=(*writes, Crash(2, "n1", 2)))
     first = simulate(prepared.subject.spec, prepared.subject.program, plan)
     again = simulate(prepared.subject.spec, prepared.subject.program, first.plan)
-    assert (len(first.plan.items), first.history, first.digest) == (2, again.history, again.digest)
+    assert (len(first.plan.items), first.history, first.messages) == (2, again.history, again.messages)
 
 
 def test_a_write_must_succeed_after_the_calm_phase():

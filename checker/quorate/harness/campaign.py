@@ -105,10 +105,10 @@ class _Tester:
             self.tally.add(trial)
             self.stage = f"{self.tally.runs:,} of {count(self.campaign.size, 'seed')}"
         assert first is not None
-        again = self._repeat(first, None)
+        again = self._repeat(first, first.record.until)
         if again.judgement.fault:
             self.failed, self.drawn = again, len(again.record.plan.items)
-        if again.record.digest != first.record.digest:
+        if again.record.messages != first.record.messages:
             self._note_no_repeat(first, again)
 
     def _trials(self) -> Iterator[Trial]:
@@ -173,6 +173,7 @@ class _Tester:
             return
         self.failed = best = again
         tries = 0 if self.campaign.is_replay else self.campaign.options.shrink
+        tries = 50 if tries is None else tries
         self.stage = f"shrinking seed {best.job.plan.seed}: {count(len(best.record.plan.items), 'item')}"
         for best in shrink(again, _simpler_plans, self._attempt, tries):
             self.failed = best

@@ -7,7 +7,8 @@ from dataclasses import field, replace
 
 from quorate.conform.resolve.map_file import NameMap, read_map
 from quorate.files import read_text
-from quorate.harness.plan import Plan, draw_plan
+from quorate.harness.drawing import draw_plan
+from quorate.harness.plan import Plan
 from quorate.harness.plan_file import MAX_SECONDS, read_plan
 from quorate.harness.simulation import Program
 from quorate.harness.steps import ENVELOPE
@@ -15,10 +16,13 @@ from quorate.harness.system import NodeRequest, check_nodes, choose_faults, choo
 from quorate.harness.trials import Subject
 from quorate.harness.workloads import find_action, find_workload
 from quorate.language import ir
+from quorate.language.traverse import walk_parts
 from quorate.source import Source
 from quorate.support.frozen import frozen
 
-_MAX_OPERATIONS = 1000
+_OPERATIONS, _OPERATIONS_OF_STORMS, _MAX_OPERATIONS = 20, 150, 1000
+_WIDE_RANGE = 999
+_SEEDS_FOR_EACH_STEP, _LEAST_SEEDS, _MOST_SEEDS = 5, 20, 100
 OPTIONS_OF_PLANS = {
     name: "--call" if name == "calls" else f"--{name}"
     for name in ("nodes", "workload", "calls", "operations", "seconds", "calm", "seeds", "seed", "without")
@@ -37,15 +41,15 @@ class HarnessOptions:
     overrides: Mapping[str, str] = field(default_factory=dict)
     workload: str | None = None
     calls: tuple[str, ...] = ()
-    operations: int = 20
+    operations: int | None = None
     seconds: float = 20.0
     calm: float | None = None
-    seeds: int = 20
+    seeds: int | None = None
     seed: int = 0
     without: tuple[str, ...] = ()
     replay: str | None = None
     out: str = "quorate-failure"
-    shrink: int = 50
+    shrink: int | None = None
     answer_limit: float = 10.0
     max_states: int = 10_000
     timeout: float | None = None
@@ -68,12 +72,27 @@ class Campaign:
 
     @property
     def size(self) -> int:
-        return 1 if self.is_replay else self.options.seeds
+        """The number of runs. By default it grows with the spec, because more steps can meet in more ways."""
+        steps = sum(each.kind in ("action", "timeout", "on") for each in self.subject.spec.actions)
+        default = min(max(_SEEDS_FOR_EACH_STEP * steps, _LEAST_SEEDS), _MOST_SEEDS)
+        return 1 if self.is_replay else self.options.seeds or default
 
     def plans(self, skipped: int = 0) -> Iterator[Plan]:
+        spec, given = self.subject.spec, self.options.operations
+        is_tight = any(map(_is_tight_range, walk_parts(spec)))
+        operations, most = given or _OPERATIONS, given or (_OPERATIONS if is_tight else _OPERATIONS_OF_STORMS)
         for seed in range(self.first.seed + skipped, self.first.seed + self.size):
-            plan, operations = replace(self.first, seed=seed), self.options.operations
-            yield plan if self.is_replay else draw_plan(self.subject.spec, plan, self.faults, self.calls, operations)
+            plan = replace(self.first, seed=seed)
+            yield plan if self.is_replay else draw_plan(spec, plan, self.faults, operations, most)
+
+
+def _is_tight_range(part: object) -> bool:
+    """Whether a part of a spec is a range that the values and sums of a storm's further requests might leave."""
+    match part:
+        case ir.Range(ir.Const(value=low), ir.Const(value=high)):
+            return bool(high - low < _WIDE_RANGE)
+        case _:
+            return isinstance(part, ir.Range)
 
 
 def prepare_campaign(spec: ir.Spec, command: Sequence[str], options: HarnessOptions) -> Campaign:
@@ -108,7 +127,7 @@ def _check_options(command: Sequence[str], options: HarnessOptions) -> None:
     for name, number in {"seeds": options.seeds, "jobs": options.jobs, "operations": options.operations}.items():
         if number is not None and number < 1:
             raise option_error(f"`--{name}` must be at least 1, got {number}")
-    if options.operations > _MAX_OPERATIONS:
+    if (options.operations or 0) > _MAX_OPERATIONS:
         raise option_error(f"`--operations` can be at most {_MAX_OPERATIONS:,}", "use more seeds instead")
     if options.preload not in (None, "python", "node"):
         raise option_error(f"there is no preload `{options.preload}`", "the preloads are python and node")

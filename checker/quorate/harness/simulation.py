@@ -20,6 +20,7 @@ from quorate.harness.plan import Item, Plan, Request, describe_item
 from quorate.harness.recording import Recording, begin_recording
 from quorate.harness.stderr_log import StderrLog
 from quorate.harness.steps import Message, Step, Translator
+from quorate.harness.storm import START_COST, Storm
 from quorate.harness.system import (
     all_nodes,
     crashing_roles,
@@ -30,7 +31,7 @@ from quorate.harness.system import (
     restart_messages,
     roles_reading_shared_state,
 )
-from quorate.harness.workloads import Json
+from quorate.harness.workloads import Json, find_workload
 from quorate.language import ir
 from quorate.source import Source
 from quorate.support.frozen import frozen
@@ -40,6 +41,7 @@ MAX_MESSAGES = 10_000
 MAX_TICKS = 100_000
 MAX_BYTES = 64 << 20
 _MAX_TICKS_AT_ONCE = 1000
+_LONG_RUN = 500  # messages
 _LINGER_SECONDS = 0.05  # of real time, in which a node may still exit after its last answer
 _HARNESS = "c0"
 _SERVICES = ("lin-kv", "seq-kv", "lww-kv", "lin-tso")
@@ -81,9 +83,12 @@ class _LimitReached(Exception):
 class Record:
     """The course of a run. Its `plan` has the items that had an effect, in their order.
 
-    `stderr` has the end of each node's standard error, and `excerpts` the lines of it for a report. `digest` covers all
-    their outputs. `unsimulated` has what the nodes have used although their preload cannot simulate it.
-    `hiding_crashes` have hit a node that had not yet handled the exception of a task.
+    `stderr` has the end of each node's standard error, and `excerpts` the lines of it for a report. `messages` has a
+    line of JSON for each of their inputs and outputs. `unsimulated` has what the nodes have used although their preload
+    cannot simulate it. `hiding_crashes` have hit a node that had not yet handled the exception of a task.
+
+    `until` is the time at which the run was to end, if that is before its last requests. `history_times` has the time
+    of each event of the history. `cost` stands for the real time of the run and its check, in inputs.
     """
 
     plan: Plan
@@ -93,10 +98,13 @@ class Record:
     failure: NodeFailure | None
     stderr: Mapping[str, str]
     excerpts: Mapping[str, str]
-    digest: str
+    messages: list[str]
     unsimulated: tuple[str, ...]
     overrun: Overrun | None
     hiding_crashes: tuple[Crash, ...]
+    until: float | None
+    history_times: list[float]
+    cost: int
 
 
 @dataclass
@@ -121,6 +129,11 @@ def simulate(spec: ir.Spec, program: Program, plan: Plan, until: float | None = 
         return _Simulation(spec, program, plan, directory).run(until)
 
 
+def _place_in_plan(item: Item) -> tuple[float, bool, str]:
+    """A storm adds a duplication long after its time. Its plan must have the same order as that of its replay."""
+    return item.at, isinstance(item, MessageFault), item.describe("s")
+
+
 class _Simulation:
     def __init__(self, spec: ir.Spec, program: Program, plan: Plan, directory: str) -> None:
         self.spec, self.program, self.plan = spec, program, plan
@@ -137,11 +150,13 @@ class _Simulation:
         self.now = 0.0
         self.used: list[Item] = []
         self.hiding_crashes: list[Crash] = []
-        self.digest = hashlib.sha256()
+        self.messages: list[str] = []
+        self.history_times: list[float] = []
+        self.storm = plan.storm and Storm(spec, plan, plan.storm)
         self.queue: list[tuple[float, int, Callable[[], None]]] = []
         self.order = itertools.count()
         self.ids = itertools.count(1)
-        self.ticks = self.bytes = 0
+        self.inputs = self.ticks = self.bytes = 0
 
         self.partitions: list[Partition] = []
         numbered = [(i, item) for i, item in enumerate(plan.items) if isinstance(item, MessageFault)]
@@ -159,6 +174,9 @@ class _Simulation:
         failure = overrun = None
         try:
             self._begin()
+            if until is None:
+                self._advance(self.plan.seconds)
+                until = self.plan.seconds if self._can_skip_calm() else None
             if until is None:
                 self._advance(self.plan.seconds + self.plan.calm)
                 self._check_inputs_read()
@@ -185,18 +203,31 @@ class _Simulation:
             for host in self.hosts.values():
                 self._kill(host)
         return Record(
-            replace(self.plan, items=tuple(self.used), rates={}, mean_delay=0.0),
+            replace(
+                self.plan, items=tuple(sorted(self.used, key=_place_in_plan)), rates={}, mean_delay=0.0, storm=None
+            ),
             self.trace,
             self.clients.history,
             self.accepted_calls,
             failure,
             stderr={name: host.log.text for name, host in self.hosts.items()},
             excerpts={name: host.log.excerpt for name, host in self.hosts.items()},
-            digest=self.digest.hexdigest(),
+            messages=self.messages,
             unsimulated=tuple(sorted({*self.notes.read_text("utf-8", "replace").splitlines()})),
             overrun=overrun,
             hiding_crashes=tuple(self.hiding_crashes),
+            until=until,
+            history_times=self.history_times,
+            cost=self.inputs + START_COST * sum(host.starts for host in self.hosts.values()),
         )
+
+    def _can_skip_calm(self) -> bool:
+        """Whether a storm ends with its faults. It goes on if the calm is cheap, or a failure may have begun."""
+        workload = find_workload(self.plan.workload)
+        if self.plan.storm is None or self.plan.storm.needs_calm or (workload and workload.level == "eventual"):
+            return False
+        is_suspect = any(host.unhandled or host.unread_since is not None for host in self.hosts.values())
+        return self.sent_on.total() > _LONG_RUN and not (is_suspect or self.hiding_crashes)
 
     def _check_inputs_read(self) -> None:
         """Fail a node that has stopped reading. The spec would accept this, because a node may ignore messages."""
@@ -237,6 +268,7 @@ class _Simulation:
     def _carry_out(self, item: Request | Crash | Partition) -> None:
         if isinstance(item, Partition):
             self.used.append(item)
+            self.partitions = [each for each in self.partitions if each.at + each.lasts > self.now]
             self.partitions.append(replace(item, lasts=min(item.lasts, self.plan.seconds - item.at)))
         elif (host := self.hosts[item.node]).process is None:
             return
@@ -274,7 +306,11 @@ class _Simulation:
     def _request(self, request: Request) -> None:
         message = self._client_message(request.client, request.node, request.body)
         self.clients.send(request, message)
+        self._time_history()
         self._give(self.hosts[request.node], message, request)
+
+    def _time_history(self) -> None:
+        self.history_times += [self.now] * (len(self.clients.history) - len(self.history_times))
 
     def _client_message(self, client: str, node: str, body: Json) -> Message:
         number = next(self.ids)
@@ -323,11 +359,14 @@ class _Simulation:
         if host.role in self.timed_roles and not any("sent" in event for event in events):
             events.append({**step.stamp, "sent": []})  # a silent step may be possible only now
         self.trace.add(step, events)
+        for item in self.storm.follow(self.now, host.name, step.sent) if self.storm else ():
+            self._schedule(item.at, partial(self._carry_out, item))
         for each in step.sent:
             if (each.dest, each.type) == (_HARNESS, "error"):
                 raise NodeFailed("output", host.name, f"{host.name} replies with an error to c0", each.line)
             if is_client(each.dest):
                 self.clients.receive(host.name, each)
+                self._time_history()
             else:
                 self._transmit(host, each)
         if wake is not None and wake != host.wake:
@@ -338,8 +377,10 @@ class _Simulation:
         """Add the outputs to the step, and return the time of the node's next timer."""
         assert host.process is not None
         seconds = self.program.answer_seconds if host.process.has_answered else self.program.start_seconds
+        self.inputs += 1
+        self.messages.append(json.dumps({"node": host.name, "input": line}))
         for output in host.process.answer(line, seconds):
-            self.digest.update(text := json.dumps([host.name, output], sort_keys=True).encode())
+            self.messages.append(text := json.dumps({"node": host.name, "output": output}, sort_keys=True))
             self.bytes += len(text)
             if "idle" in output:
                 break
@@ -392,6 +433,8 @@ class _Simulation:
             raise _LimitReached(self._describe_traffic())
         kind = self.trace.kinds.get(message.id, self.trace.kind_of(message.body))
         network = self.spec.network and self.spec.network_of(kind)
+        earlier = self.sent_at.get((*link, message.type), ())
+        skip = len(earlier) - bisect_left(earlier, self.now)
         late = self._choose_mishaps(host.name, message, network)
         if "loss" in late:
             return
@@ -403,9 +446,20 @@ class _Simulation:
             times = [max(time, first, self.last_arrival.get(channel, 0.0)) for time in times]
             self.last_arrival[channel] = times[-1]
         starts = host.starts, self.hosts[message.dest].starts
-        for time in times:
-            rank = next(self.order)
-            self._schedule(time, partial(self._deliver, host, message, network, starts, rank), rank)
+        deliver = partial(self._deliver, host, message, network, starts)
+        ranks = next(self.order), next(self.order)  # the second is that of a copy, also if a storm adds it later
+        for time, rank in zip(times, ranks, strict=False):
+            self._schedule(time, partial(deliver, rank), rank)
+        # On a link that keeps its order, a late copy would have held back the messages that have arrived since.
+        if self.storm and len(times) == 1 and "duplication" in network_faults(network) and not self.plan.keeps_order:
+            fault = MessageFault(self.now, "duplication", *link, message.type, skip)
+            self.storm.remember(message, partial(self._repeat, fault, first, deliver, ranks[1]))
+
+    def _repeat(self, fault: MessageFault, first: float, deliver: Callable[[int], None], rank: int, at: float) -> None:
+        """Deliver an old message again `at` a time. In the plan, it was duplicated when it was sent."""
+        if at > first:
+            self.used.append(fault := replace(fault, late=round(at - first, 9)))
+            self._schedule(first + fault.late, partial(deliver, rank), rank)
 
     def _choose_mishaps(self, sender: str, message: Message, network: ir.Network | None) -> dict[Mishap, float]:
         """Return the faults of a message that is being sent, each with its delay, and note them as used."""
@@ -424,6 +478,7 @@ class _Simulation:
             self.armed_faults.setdefault((own, number), []).append((place, fault))
         due = [each for _, each in sorted(self.armed_faults.pop((key, len(earlier)), ()))]
         mishaps = self.plan.draw_mishaps(sender, message.dest, self.sent_on[sender, message.dest])
+        mishaps |= self.storm.draw_mishaps() if self.storm else {}
         mishaps |= {each.mishap: each.late for each in due}
         mishaps = {mishap: late for mishap, late in mishaps.items() if mishap in network_faults(network)}
         if "loss" in mishaps:

@@ -21,7 +21,7 @@ from quorate.verdict.program import Judgement
 
 type Files = tuple[tuple[str, str], ...]
 
-PLAN_FILE, STDERR_FILE = "plan.json", "nodes.stderr"
+PLAN_FILE, MESSAGES_FILE, STDERR_FILE = "plan.json", "messages.ndjson", "nodes.stderr"
 
 _MISFIT_HINT = "if the program's messages differ from those of the spec, translate them: `quorate explain testing`"
 _PATIENCE = 3
@@ -75,14 +75,14 @@ class Trial:
 
     @property
     def failure_time(self) -> float | None:
-        """The time until which the run must go on to fail; None if it needs its end."""
+        """The time until which the run must go on to fail; None if it needs its last requests."""
         trace, failure = self.judgement.trace, self.judgement.failure
         if self.judgement.fault.startswith("deviation") and trace.fault is not None:
             time = self.record.trace.times[trace.fault.line - 1]
         elif failure is not None and self.judgement.fault == failure.kind:
             time = failure.time
         else:
-            return None
+            return self.record.until
         return time if time < self.job.plan.seconds + self.job.plan.calm else None
 
 
@@ -92,6 +92,7 @@ def files_of(record: Record) -> Files:
         (PLAN_FILE, plan_text(record.plan)),
         (TRACE_FILE, lines_text(record.trace.lines)),
         (HISTORY_FILE, lines_text(record.history)),
+        (MESSAGES_FILE, "".join(f"{line}\n" for line in record.messages)),
         (STDERR_FILE, "".join(f"==> {node} <==\n{text}\n" for node, text in record.stderr.items())),
     )
 
@@ -104,7 +105,7 @@ def try_job(subject: Subject, checker: RunChecker, job: Job) -> Trial:
     start_seconds = subject.program.answer_seconds * (_PATIENCE if job.is_patient else 1)
     program = replace(subject.program, start_seconds=start_seconds)
     trial = _judge(subject, checker, job, simulate(subject.spec, program, job.plan, job.until))
-    if job.until is None and not trial.judgement.fault:
+    if trial.record.until is None and not trial.judgement.fault:
         for crash in trial.record.hiding_crashes:
             plan = _without_crashes_from(crash, trial.record.plan)
             record = simulate(subject.spec, program, plan)
@@ -121,7 +122,7 @@ def _without_crashes_from(first: Crash, plan: Plan) -> Plan:
 
 def _judge(subject: Subject, checker: RunChecker, job: Job, record: Record) -> Trial:
     workload = WORKLOADS[job.plan.workload or "lin-kv"]  # without one, there is no history
-    is_early = job.until is not None or record.failure is not None or record.overrun is not None
+    is_early = record.until is not None or record.failure is not None or record.overrun is not None
     history = [] if is_early and workload.level == "eventual" else record.history
     try:
         judgement, checked = judge_run(

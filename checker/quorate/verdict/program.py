@@ -61,7 +61,7 @@ class ProgramRun:
 
     `plan` has a sentence for each of its requests and faults, of which there were `drawn` before it was shrunk.
     `stderr` has some lines of the standard error of the node at fault. `repeats` is None if it was run only once.
-    `files` has the name and the text of its plan, trace and history, and of the standard error of its nodes.
+    `files` has the name and the text of its plan, trace, history and messages, and of the standard error of its nodes.
     """
 
     seed: int

@@ -61,10 +61,10 @@ def _is_number(text: str) -> bool:
     "--workload", metavar="NAME", help="Add clients: lin-kv, g-counter, pn-counter, g-set, broadcast or unique-ids."
 )
 @click.option("--call", "calls", multiple=True, metavar="ACTION", help="Clients request this action; repeatable.")
-@click.option("--operations", type=int, metavar="N", help="Requests in each run; default: 20.")
+@click.option("--operations", type=int, metavar="N", help="The most requests in a run; default: 20, storms 150.")
 @click.option("--seconds", type=float, metavar="N", help="Simulated seconds with faults in each run; default: 20.")
 @click.option("--calm", type=float, metavar="N", help="Simulated seconds without faults after them; default: half.")
-@click.option("--seeds", type=int, metavar="N", help="The number of runs; default: 20.")
+@click.option("--seeds", type=int, metavar="N", help="The number of runs; default: 20 to 100, by the spec.")
 @click.option("--seed", type=int, metavar="N", help="Seed of the first run; default: 0.")
 @click.option(
     "--without",

@@ -17,6 +17,7 @@ _SAVED = {
     _PLAN: rb'\{"format": "quorate-plan"',
     "trace.ndjson": rb'\{"trace": 1, "inputs": true, "ordered": true',
     "history.ndjson": rb'\{"process": "c\d+", "type": "invoke"',
+    "messages.ndjson": rb'\{"node": "[^"]*", "input": ',
     "nodes.stderr": rb"==> ",
 }
 """The files of a failure, each with the beginning of an earlier one."""
