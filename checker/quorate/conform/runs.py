@@ -91,8 +91,8 @@ class RunChecker:
         return tuple(each.qualified for each in actions if each.kind != "lose" and each.qualified not in coverage.steps)
 
     def branch_coverage(self, coverage: RunCoverage) -> tuple[BranchCoverage, ...]:
-        """All branches of the spec, each with whether a run has taken it."""
-        return branch_coverage(self._prepared.written, self._prepared.flagged, coverage.branches)
+        """Return each branch of the spec with whether a run has taken it. Runs do not execute ghost code."""
+        return branch_coverage(self._prepared.written, self._prepared.flagged, coverage.branches, ghosts=False)
 
 
 def _encode_line(line: Mapping[str, Json], name: str, number: int) -> bytes:

@@ -23,7 +23,10 @@ class WrittenBranch:
 
 
 class WrittenBranches:
-    """The branches of a spec and of those that it extends. `in_steps` has those of steps and procedures."""
+    """The branches of a spec and of those that it extends. `in_steps` has those of steps and procedures.
+
+    Some of these are `in_ghost_code`, which is an `after` block.
+    """
 
     def __init__(self, spec: ir.Spec) -> None:
         from quorate.language.syntax.compose import compose  # an engine of the portfolio starts without the parser
@@ -33,6 +36,8 @@ class WrittenBranches:
         steps = tuple(tree for tree in trees if isinstance(tree, _STEPS))
         self._at = {_place(tree.span): found for tree in trees if (found := _branches(tree))}
         self.in_steps = tuple(branch for tree in s.walk(steps) for branch in _branches(tree))
+        after = tuple(tree for tree in steps if isinstance(tree, s.AfterItem))
+        self.in_ghost_code = frozenset(branch for tree in s.walk(after) for branch in _branches(tree))
 
     def statement_branches(self, span: Span) -> tuple[WrittenBranch, ...]:
         """All branches in order, or none if the statement is generated."""

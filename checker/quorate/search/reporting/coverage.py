@@ -32,8 +32,13 @@ class BranchRecorder:
         return self._real.expand(state)
 
 
-def branch_coverage(spec: ir.Spec, searched: SpecWithBranchFlags, flags: Iterable[int]) -> tuple[BranchCoverage, ...]:
-    """Return all branches of the spec, if these flags were set. Those without an exact flag are not measured."""
+def branch_coverage(
+    spec: ir.Spec, searched: SpecWithBranchFlags, flags: Iterable[int], *, ghosts: bool = True
+) -> tuple[BranchCoverage, ...]:
+    """Return all branches of the spec, if these flags were set. Those without an exact flag are not measured.
+
+    Without `ghosts`, the branches of ghost code are left out.
+    """
     taken = {searched.branches[number] for number in flags}
     measured = (set(searched.branches) - searched.inexact) | taken
 
@@ -41,7 +46,10 @@ def branch_coverage(spec: ir.Spec, searched: SpecWithBranchFlags, flags: Iterabl
         was_taken = branch in taken if branch in measured else None
         return BranchCoverage(branch.kind, span_text(branch.condition), span_place(branch.span), was_taken)
 
-    written = dict.fromkeys((*WrittenBranches(spec).in_steps, *searched.branches))
+    found = WrittenBranches(spec)
+    written = (
+        b for b in dict.fromkeys((*found.in_steps, *searched.branches)) if ghosts or b not in found.in_ghost_code
+    )
     return tuple(sorted(map(result, written), key=lambda b: (b.place.file, b.place.line, b.place.column)))
 
 
