@@ -1,14 +1,18 @@
 """A rejection has a true reason, which is neither a limit of the search nor an ignored part of the map file."""
 
+import textwrap
+from collections.abc import Iterable
 from pathlib import Path
+from typing import Any
 
 import pytest
 from quorate.conform.match.conflicts import RECENT_STEPS, Trail, shorten_trail
 from quorate.conform.resolve.map_file import NameMap
-from quorate.report.text.conform import report
+from quorate.conform.runs import RunChecker, RunCoverage
+from quorate.report.text.conform import obstacle_lines, report
 from quorate.report.text.style import Style
 from quorate.report.text.trace import View
-from quorate.verdict import Conforms
+from quorate.verdict import Clause, Conforms, Obstacle
 
 from tests.conform.checking import HEAD, Json, check, journal, share, spec_of, step, store, write
 from tests.edits import replaced
@@ -214,3 +218,71 @@ def test_an_order_of_nodes_does_not_grow(tmp_path: Path, nodes: str) -> None:
 def test_the_events_of_a_node_keep_their_order_with_and_without_quotes(tmp_path: Path) -> None:
     events = [step("see", "1", k=1), step("up") | {"node": 1}]
     assert check(tmp_path, spec_of(COUNTER), events).answer is Conforms.NO
+
+
+DECISIONS = """
+spec Decisions
+sort Node
+message Ask(n: 0..3) from Node to Node
+message Vote(granted: Bool, weight: 0..3) from Node to Node
+network lossy, duplicating, reordering
+role Node
+    durable seen: 0..3 = 2
+    durable busy: Bool = false
+    procedure answer(to_whom in Node, ok in Bool)
+        send Vote(ok, 0) to to_whom
+    action ask(p in Node)
+        send Ask(1) to p
+    on Ask(m)
+        let fresh = m.n >= seen
+        seen := 0
+        if busy
+            busy := false
+{body}
+"""
+
+
+def rejected_vote(body: str, **event: Any) -> Obstacle:
+    spec = spec_of(DECISIONS.format(body=textwrap.indent(body, " " * 8)))
+    ask = {"node": "a", "action": "ask", "sent": [{"id": "1", "type": "Ask", "to": "b"}]}
+    vote = {"type": "Vote", "to": "a", "fields": {"granted": True, "weight": 0}}
+    lines = [ask, {"node": "b", "action": "on Ask", "received": "1", "sent": [vote], **event}]
+    return RunChecker(spec).check(lines).answer.fault.obstacles[0]
+
+
+def reason_lines(clauses: Iterable[Clause]) -> list[str]:
+    return [line for each in clauses for line in (each.text, *(f"  {x}" for x in reason_lines(each.because)))]
+
+
+@pytest.mark.parametrize(
+    ("body", "expected"),
+    [
+        (
+            "if not busy and fresh\n    send Vote(true, 0) to m.from\nelse\n    send Vote(false, 0) to m.from",
+            ["not (not busy and fresh)", "  not fresh", "    m.n < seen"],
+        ),
+        ("send Vote(fresh, 0) to m.from", ["not fresh", "  m.n < seen"]),
+        ("answer(m.from, fresh or busy)", ["not ok", "  not fresh", "    m.n < seen", "  not busy"]),
+        ("let w = if fresh then 0 else 1\nsend Vote(true, w) to m.from", ["not fresh", "  m.n < seen"]),
+        (
+            "if busy\n    skip\nelif not fresh\n    skip\nelse\n    answer(m.from, true)",
+            ["not busy", "not fresh", "  m.n < seen"],
+        ),
+        ("pick w in 1..2 where w > 1\nsend Vote(true, if w == 2 then 1 else 0) to m.from", ["w == 2"]),
+        ("send Vote(false, 0) to m.from", []),
+    ],
+)
+def test_a_wrong_message_names_the_condition_that_decided_it(body: str, expected: list[str]) -> None:
+    assert reason_lines(rejected_vote(body).conditions) == expected
+
+
+def test_a_wrong_field_names_the_condition_with_the_values_that_it_saw() -> None:
+    obstacle = rejected_vote("if fresh\n    seen := 3\nanswer(m.from, true)", set={"seen": 3})
+    lines = [" ".join(line.split()) for line in obstacle_lines(obstacle, Style())]
+    assert lines[2].startswith("because: not fresh") and lines[3] == "m.n < seen: m.n = 1, seen = 2"
+
+
+def test_runs_do_not_list_the_branches_of_ghost_code() -> None:
+    more = "ghost top: 0..3 = 0\nafter Node.ask(n, p)\n    top := if top == 0 then 1 else 2\n"
+    checker = RunChecker(spec_of(DECISIONS.format(body=more)))
+    assert [(b.condition, b.taken) for b in checker.branch_coverage(RunCoverage())] == [("busy", False)] * 2

@@ -5,11 +5,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import PurePath
-from typing import Any
+from typing import Any, NamedTuple
 
 from quorate.interpret.abstract_steps import AbstractAttempt, closest_attempts, effect_value
 from quorate.interpret.closures import Env
 from quorate.interpret.display import to_value
+from quorate.interpret.evaluate import OLD
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import FailedStep, Interpreter, State
 from quorate.interpret.reads import bindings as bindings
@@ -103,6 +104,35 @@ def explain_blocked(interpreter: Interpreter, condition: ir.Expr, state: State, 
     return replace(clause, witnesses=(*bound.items(), *clause.witnesses))
 
 
+class Evaluation(NamedTuple):
+    """An expression of a step, with the state and the bound names at its place in the body."""
+
+    expr: ir.Expr
+    state: State
+    names: Env
+
+
+def explain_condition(interpreter: Interpreter, condition: Evaluation, named: Mapping[int, Evaluation]) -> Clause:
+    """Return a condition of a step, or its negation if it is false, with an explanation. Raises EvaluationError.
+
+    The explanation follows each Boolean name that decides the condition to its expression in `named`, by uid.
+    """
+    expr, state, names = condition
+    reasons, found = _Explainer(interpreter, state, names.get(OLD), True, named), _Explanation()
+    verdict = reasons.holds(expr, names)
+    with suppress(EvaluationError):
+        reasons.explain(expr, names, verdict, found)
+    if isinstance(expr, ir.Not):
+        expr, verdict = expr.operand, not verdict
+    text = span_text(expr.span)
+    if not verdict:
+        text = f"not {text}" if isinstance(expr, (ir.Local, ir.Call, *_FLAGS)) else f"not ({text})"
+    witnesses, because = tuple(found.witnesses.items()), found.because
+    if len(because) == 1 and because[0].text == text:
+        witnesses, because = (*witnesses, *because[0].witnesses), because[0].because
+    return Clause(text, witnesses, span_place(expr.span), because)
+
+
 def explain_true(interpreter: Interpreter, clauses: Sequence[ir.Expr], state: State) -> tuple[Clause, ...]:
     """The clauses, all of which are true in the state, each with an explanation."""
     return tuple(_explain_with_reads(interpreter, clause, state, None, True) for clause in clauses)
@@ -175,12 +205,16 @@ _FLAGS = (ir.Read, ir.At, ir.FieldOf)
 
 @frozen
 class _Explainer:
-    """Explains formulas in a state, or for the step from `old`. `flags`: also mention conditions that are variables."""
+    """Explains formulas in a state, or for the step from `old`. `flags`: also mention conditions that are variables.
+
+    `named` is as in `explain_condition`. With it, a message keeps its name, and a fact has the values of its fields.
+    """
 
     interpreter: Interpreter
     state: State
     old: State | None
     flags: bool
+    named: Mapping[int, Evaluation] | None = None
 
     def explain(self, expr: ir.Expr, env: Env, verdict: bool, found: _Explanation) -> None:
         """Add to `found` why the formula is true or false. `verdict` must be its truth value."""
@@ -211,6 +245,11 @@ class _Explainer:
                 self._add_choice(expr, env, verdict, found)
             case ir.Call():
                 self._add_definition(expr, env, verdict, found)
+            case ir.Local(name=name, uid=uid) if self.named and uid in self.named:
+                (value, state, names), own = self.named[uid], _Explanation()
+                replace(self, state=state).explain(value, names, verdict, own)
+                text, witnesses = name if verdict else f"not {name}", tuple(own.witnesses.items())
+                found.definitions.append(Clause(text, witnesses, span_place(value.span), own.because))
             case _:
                 self._add_fact(expr, env, verdict, found)
 
@@ -276,7 +315,11 @@ class _Explainer:
             case ir.Binary(operator=sign, left=left, right=right) if sign in _OPPOSITE and _are_both_in_source(
                 left, right
             ):
-                varying = [side for side in (left, right) if _depends_on_state(side)]
+                varying = [
+                    side
+                    for side in (left, right)
+                    if _depends_on_state(side) or any(map(self._keeps_name, subterms(side)))
+                ]
                 if not varying or (len(varying) == 1 and verdict and sign == "=="):
                     return
                 sides = (
@@ -298,6 +341,9 @@ class _Explainer:
                 found.facts.append(Clause(self.text(expr, env, verdict), (), span_place(expr.span)))
             case _:
                 pass
+
+    def _keeps_name(self, expr: ir.Expr) -> bool:
+        return self.named is not None and isinstance(expr, ir.Local) and isinstance(expr.type, types.Message)
 
     def _operand_text(self, expr: ir.Expr, env: Env) -> str:
         """In parentheses if it begins with a keyword whose last part would take in what follows."""
@@ -324,7 +370,7 @@ class _Explainer:
         names: dict[str, str] = {}
         outer = free_uids(expr) & env.keys()  # `env` also has the last values of names that the expression itself binds
         for part in subterms(expr):
-            if isinstance(part, ir.Local) and part.uid in outer:
+            if isinstance(part, ir.Local) and part.uid in outer and not self._keeps_name(part):
                 names[part.name] = show(to_value(domains, part.type, env[part.uid]))
         short = {name: value for name, value in names.items() if len(value) <= _MAX_VALUE_LENGTH}
         shown = "none" if isinstance(expr, ir.NoneValue) else _substitute_names(span_text(expr.span), short)

@@ -30,6 +30,7 @@ class Obstacle:
 
     `others` is the number of other choices of the action that failed for the same reason. `fields` has
     the names of the fields and messages that differ. `earlier` has the events that it conflicts with.
+    `conditions` has those of the step that decided these fields and messages, each in the form that is true.
     """
 
     action: str
@@ -41,6 +42,7 @@ class Obstacle:
     place: Place | None = None
     fields: tuple[str, ...] = ()
     earlier: tuple[EarlierEvent, ...] = ()
+    conditions: tuple[Clause, ...] = ()
 
 
 @frozen

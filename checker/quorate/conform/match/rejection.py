@@ -12,6 +12,7 @@ from quorate.conform.match.search import Rejection
 from quorate.conform.match.successors import Successors
 from quorate.conform.resolve.events import ResolvedEvent
 from quorate.conform.resolve.patterns import MessagePattern
+from quorate.conform.stepping.decisions import explain_effects
 from quorate.conform.stepping.folding import UndecidedStep
 from quorate.conform.stepping.obstacles import blocked_obstacle, shown_arguments
 from quorate.conform.stepping.single_step import BlockedStep, TakenStep
@@ -114,6 +115,7 @@ def _effect_obstacle(matcher: EventMatcher, resolved: ResolvedEvent, state: Stat
         differences=sentences,
         place=span_place(action.span),
         fields=fields,
+        conditions=explain_effects(matcher.driver, state, done.taken, fields),
     )
 
 

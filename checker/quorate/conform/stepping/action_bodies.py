@@ -37,14 +37,14 @@ def pick_binders(spec: ir.Spec, body: Iterable[ir.Statement]) -> Iterator[ir.Bin
 
 def sent_kinds(spec: ir.Spec, action: ir.ActionDecl, but: Container[str] = ()) -> set[str]:
     """The kinds of messages that an action may send or put aside, `but` not into these variables."""
-    return {kind for kind, _ in _built_messages(spec, action, but)}
+    return {kind for kind, _ in built_messages(spec, action.body, but)}
 
 
-def _built_messages(
-    spec: ir.Spec, action: ir.ActionDecl, but: Container[str] = ()
+def built_messages(
+    spec: ir.Spec, body: Iterable[ir.Statement], but: Container[str] = ()
 ) -> Iterator[tuple[str, ir.Construct]]:
-    """Yield each message that an action builds, with its kind."""
-    values = (s.value for s in statements(spec, action.body) if isinstance(s, ir.Assign) and s.variable not in but)
+    """Yield each message that a body builds, with its kind."""
+    values = (s.value for s in statements(spec, body) if isinstance(s, ir.Assign) and s.variable not in but)
     exprs = (e for value in values for e in traverse.subterms(value))
     return ((e.type.name, e) for e in exprs if isinstance(e, ir.Construct) and isinstance(e.type, ty.Message))
 
@@ -101,7 +101,7 @@ def message_shapes(spec: ir.Spec, action: ir.ActionDecl) -> dict[str, list[Messa
                     yield from leaves(part, item, (*at, i))
 
     found: dict[str, list[MessageShape]] = {}
-    for kind, message in _built_messages(spec, action):
+    for kind, message in built_messages(spec, action.body):
         parts = list(leaves(message, ty.Message(kind), ()))
         named = frozenset((at, e.uid) for at, e in parts if isinstance(e, ir.Local))
         cases = frozenset(

@@ -192,12 +192,11 @@ def obstacle_lines(obstacle: Obstacle, style: Style) -> Iterator[str]:
         yield "  " + (style.paint(line, "strong") if i == 0 else line)
     for difference in obstacle.differences:
         yield from style.indent_lines(printable(difference), 4)
-    if obstacle.clause is not None:
-        yield from (
-            f"  {line}" for line in labelled_lines("fails:", obstacle.clause.text, obstacle.clause.place, style)
-        )
-        yield from witness_lines(obstacle.clause, style, 13)
-    elif obstacle.place is not None:
+    label, clauses = ("fails:", (obstacle.clause,)) if obstacle.clause else ("because:", obstacle.conditions)
+    for clause in clauses:
+        yield from (f"  {line}" for line in labelled_lines(label, clause.text, clause.place, style))
+        yield from witness_lines(clause, style, 13)
+    if not clauses and obstacle.place is not None:
         yield f"    at {obstacle.place.file}:{obstacle.place.line}"
     for each in obstacle.earlier:
         yield from style.indent_lines(printable(f"earlier: {each.file}:{each.line} {each.effect}"), 4)
