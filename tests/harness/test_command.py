@@ -46,6 +46,7 @@ def test_a_pass_names_what_no_run_took(command):
     code, text = command(*SHORT, "--call", "bump", "--seeds", "3", "--junit", "j.xml", "--html", "p.html")
     assert (code, "conforms: all 3 runs" in text) == (0, True), text
     assert "steps that no run took: Node.reset" in text
+    assert "a bug can hide in a step or branch that runs have taken" in text
     assert "highest.spec:26 if m.count > 900" in text
     assert only_case("j.xml").is_passed
     assert "Node.reset" in Path("p.html").read_text()
@@ -62,6 +63,11 @@ def test_a_deviation_is_shrunk_saved_and_replayed(command):
     assert command("--replay", "quorate-failure/plan.json", bug="forgets")[0] == 1
     assert {path.name: path.read_text() for path in Path("quorate-failure").iterdir()} == saved
     assert command("--replay", "quorate-failure/plan.json")[0] == 0
+
+
+def test_a_plan_from_before_storms_fails_as_it_did(command):
+    code, text = command("--replay", "earlier_plan.json", bug="overwrites")
+    assert (code, "line 34 of" in text, "had no effect" in text) == (1, True, False), text
 
 
 def test_the_history_shows_what_the_spec_does_not_have(command):
@@ -99,7 +105,7 @@ def test_the_time_limit_gives_no_pass(command):
 
 def test_a_seed_that_does_not_repeat_is_reported(command):
     _, text = command(*SHORT, "--seeds", "1", "--call", "bump", bug="unseeded")
-    assert re.search(r"seed 0 does not repeat: .* Line \d+ of the trace was \{.*\}, and then \{", text), text
+    assert re.search(r"seed 0 does not repeat: .* Line \d+ of the messages was \{.*\}, and then \{", text), text
 
 
 def test_other_messages_need_glue(command):

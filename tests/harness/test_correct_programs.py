@@ -1,17 +1,22 @@
 """Correct programs are never violated: not by a limit of the harness, and not by what it lacks."""
 
+import itertools
 import sys
+import time
 from dataclasses import replace
 
 import pytest
 import quorate
+from quorate.conform.runs import RunChecker
 from quorate.harness import campaign, simulation
+from quorate.harness.judge import judge_run
 from quorate.harness.options import HarnessOptions
 from quorate.harness.plan import kind_of
 from quorate.harness.plan_file import plan_text, read_plan
 from quorate.harness.recording import Recording
 from quorate.harness.trials import try_job
 from quorate.report.text import program
+from quorate.verdict import Conforms
 
 from tests.harness.running import SPEC, failure_of, prepare, python, trials
 
@@ -178,6 +183,40 @@ def test_a_deviation_before_a_limit_counts(tested, monkeypatch):
     monkeypatch.setattr(simulation, "MAX_MESSAGES", 20)
     node = python(BEATS.replace("count=0", "count=int(now > 2)"))
     assert tested(node, calls=("bump",), operations=1, seconds=2000, shrink=0).outcome is quorate.Outcome.VIOLATED
+
+
+@pytest.mark.parametrize(("undecided", "outcome"), [({3}, "PASSED"), ({3, 4}, "UNKNOWN"), ({3, 5}, "UNKNOWN")])
+def test_few_runs_that_are_too_long_for_the_check_count_with_their_first_half(tested, monkeypatch, undecided, outcome):
+    """The checks with these numbers run out of time. The fourth is that of the first half of the third."""
+    numbers, check = itertools.count(1), RunChecker.check
+
+    def check_or_give_up(*arguments, **named):
+        checked = check(*arguments, **named)
+        unknown = replace(checked.answer, answer=Conforms.UNKNOWN, reason="out of time")
+        return replace(checked, answer=unknown) if next(numbers) in undecided else checked
+
+    monkeypatch.setattr(RunChecker, "check", check_or_give_up)
+    monkeypatch.setattr(campaign, "_RUNS_FOR_EACH_PARTIAL", 4)
+    verdict = tested(python(BEATS), seeds=4, seconds=2)
+    assert verdict.outcome is quorate.Outcome[outcome], quorate.as_text(verdict)
+    assert not verdict.passed or "but only the first half of 1 run could be checked" in program.answer(verdict)[0]
+
+
+def test_a_rejected_event_in_an_undecided_run_is_not_hidden_by_its_first_half(tested, monkeypatch):
+    monkeypatch.setattr(campaign, "_RUNS_FOR_EACH_PARTIAL", 1)
+    verdict = tested(python(BEATS.replace("count=0", "count=500 * (now > 2.5)")), seconds=2, max_states=5)
+    assert verdict.outcome is quorate.Outcome.UNKNOWN, quorate.as_text(verdict)
+
+
+def test_the_load_of_the_machine_does_not_use_up_the_time_of_a_check(monkeypatch):
+    clock = itertools.count(step=1000)
+    prepared = prepare(python(BEATS), TO_ANY, workload="lin-kv", seconds=2, **ONCE)
+    record = simulation.simulate(prepared.subject.spec, prepared.subject.program, prepared.first, until=2)
+    history = [{"process": "c1", "type": kind, "f": "write", "key": 0, "value": 1} for kind in ("invoke", "ok")]
+    history += [{"process": "c2", "type": kind, "f": "read", "key": 0, "value": 1} for kind in ("invoke", "ok")]
+    monkeypatch.setattr(time, "monotonic", lambda: next(clock))
+    judgement, _ = judge_run(prepared.subject.open_checker(), record.trace.lines, history)
+    assert (judgement.trace.answer, judgement.history.answer) == (Conforms.YES, "consistent")
 
 
 def test_a_hang_counts_only_if_it_comes_again(tmp_path):

@@ -8,6 +8,7 @@ import sys
 import tempfile
 from pathlib import Path
 
+import psutil
 import pytest
 from quorate.cli import run
 from quorate.cli.errors import report_exception
@@ -94,6 +95,14 @@ if me == "n2":
     assert saved.count("frame") == 2000
 
 
+def test_all_inputs_and_outputs_are_saved(command):
+    node = python("send('n1', type='Tell', count=0) if kind == 'init' else sys.exit(1)")
+    assert command(node, "--nodes=1")[0] == command(node, "--nodes=1")[0] == 1
+    init, sent, idle, received = map(json.loads, Path("quorate-failure/messages.ndjson").read_text().splitlines())
+    assert (init["input"]["body"]["type"], idle) == ("init", {"node": "n1", "output": {"idle": None}})
+    assert sent["output"]["body"] == received["input"]["body"] == {"type": "Tell", "count": 0}
+
+
 def test_too_few_open_files_are_named(command):
     script = 'ulimit -n 64; exec "$0" -m quorate test highest.spec --jobs 1 --nodes 25 -- cat'
     ended = subprocess.run(["sh", "-c", script, sys.executable], capture_output=True, text=True, check=False)
@@ -110,9 +119,12 @@ def test_a_shortage_is_not_called_one_of_memory(number, resource):
     assert (code, diagnostic.message) == (4, f"out of {resource} before the first result")
 
 
-def test_a_worker_that_is_killed_is_no_bug_and_leaves_no_files(command, tmp_path, monkeypatch):
+def test_a_worker_that_is_killed_is_no_bug_and_leaves_nothing(command, tmp_path, monkeypatch):
     (scratch := tmp_path / "scratch").mkdir()
     monkeypatch.setattr(tempfile, "tempdir", str(scratch))
-    code, text = command(["sh", "-c", 'echo "$QUORATE_DATA" > data; kill -9 $PPID'], "--nodes=1")
+    detach = "setsid sh -c 'echo $$ > pid; exec sleep 60' >/dev/null 2>&1 & until [ -s pid ]; do sleep 0.01; done; "
+    script = detach * (sys.platform == "linux") + 'echo "$QUORATE_DATA" > data; kill -9 $PPID'
+    code, text = command(["sh", "-c", script], "--nodes=1")
     assert (code, "a worker was killed" in text) == (4, True), text
     assert (Path("data").read_text().startswith(str(scratch)), [*scratch.iterdir()]) == (True, [])
+    assert sys.platform != "linux" or not psutil.pid_exists(int(Path("pid").read_text()))

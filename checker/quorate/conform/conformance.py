@@ -30,7 +30,7 @@ from quorate.language import ir
 from quorate.language.analyses.first_elements import sorts_ordered_by_choose
 from quorate.language.passes.transit_reads import transit_variables_read
 from quorate.source import Diagnostic, SpecError
-from quorate.support.budget import STOPS, Budget
+from quorate.support.budget import STOPS, Budget, Stopwatch
 from quorate.support.frozen import frozen
 from quorate.verdict import Conformance, Conforms, Deviation
 
@@ -49,10 +49,10 @@ ProgressCallback = Callable[[int, int], None]
 class ConformanceOptions:
     """The limits of the search, and `overrides` for sizes and constants.
 
-    The search may keep one state for each event, plus `most_states` more; `timeout` is in seconds. A trace of more
-    than `window` lines is checked in pieces. `follow`: the logs are still being written. `all_deviations`: continue
-    after a rejected event. `ignored`: further members of events that have no meaning. `invariants`: test the
-    invariants on the run.
+    The search may keep one state for each event, plus `most_states` more; `timeout` is in seconds of the `clock`.
+    A trace of more than `window` lines is checked in pieces. `follow`: the logs are still being written.
+    `all_deviations`: continue after a rejected event. `ignored`: further members of events that have no meaning.
+    `invariants`: test the invariants on the run.
     """
 
     most_states: int = 10_000
@@ -64,6 +64,7 @@ class ConformanceOptions:
     format: str = "quorate"
     ignored: frozenset[str] = frozenset()
     invariants: bool = True
+    clock: type[Stopwatch] = Stopwatch
 
 
 def conform(
@@ -91,7 +92,7 @@ def check_logs(
     announce: Callable[[Deviation], None] | None = None,
 ) -> tuple[Conformance, ReplayResult]:
     """Like `conform`, and also returns the results of the replay."""
-    budget, spec = Budget(options.timeout), prepared.written
+    budget, spec = Budget(options.timeout, clock=options.clock()), prepared.written
     renaming = replace(renaming or NameMap(), used=set())
     opened = _open_logs(spec, files, renaming, options)
     trace = renaming.rename_trace(opened)

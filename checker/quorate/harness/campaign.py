@@ -8,9 +8,9 @@ from itertools import chain
 from random import Random
 
 from quorate.harness.options import Campaign, HarnessOptions, prepare_campaign
-from quorate.harness.plan import Plan, describe_item, kind_of
+from quorate.harness.plan import describe_item, round_time
 from quorate.harness.pool import Pool, WorkerKilled, WorkerLost
-from quorate.harness.shrink import deletions, shrink
+from quorate.harness.reduction import Reduction, without_late_copies
 from quorate.harness.simulation import Record
 from quorate.harness.tally import Tally
 from quorate.harness.trials import Job, Trial, files_of
@@ -26,8 +26,8 @@ from quorate.verdict.program import ProgramRun, ProgramVerdict
 
 _WAITS = ("hang", "no answer")
 
-_SLACK = 0.05
-"""The share of a run's seconds by which a smaller plan may fail later."""
+_RUNS_FOR_EACH_PARTIAL = 20
+"""Only one in so many runs may count with its first part alone. More of them may be the sign of a bug."""
 
 _SHORTEST = 0.1
 """The least share of `--seconds` to which runs are shortened."""
@@ -60,6 +60,7 @@ class _Tester:
         self.drawn = 0
         self.repeats: bool | None = None
         self.shortened = ""
+        self.partial_runs = 0
         self.warnings = dict.fromkeys(_describe_unsent_parameters(campaign))
 
     def test(self) -> ProgramVerdict:
@@ -112,17 +113,41 @@ class _Tester:
             self._note_no_repeat(first, again)
 
     def _trials(self) -> Iterator[Trial]:
-        """Return a trial for each seed. One that reaches a limit is made again, if the runs can be shortened."""
+        """Return a trial for each seed. One that reaches a limit or is undecided is made again in a shorter form."""
         done = 0
         while done < self.campaign.size:
             for trial in map(_require_trial, self.pool.try_jobs(map(Job, self.campaign.plans(done)))):
                 final = self._retry_hang(trial)
                 if not final.judgement.fault and self._shorten_runs(final):
                     break
-                yield final
+                is_too_long = self._is_too_long_to_judge(final)
+                yield self._retry_first_part(final) if is_too_long else final
                 done += 1
-                if final is not trial:  # the pool has discarded the later jobs
+                if is_too_long or final is not trial:  # the pool has discarded the later jobs
                     break
+
+    def _is_too_long_to_judge(self, trial: Trial) -> bool:
+        """Whether a check is undecided although it has rejected no event, which would be the sign of a bug."""
+        judgement = trial.judgement
+        has_other_cause = judgement.fault or judgement.limit or judgement.trace.fault or judgement.trace.deviations
+        return bool(judgement.doubt) and not has_other_cause and not self.campaign.is_replay
+
+    def _retry_first_part(self, trial: Trial) -> Trial:
+        """Return the first half of an undecided run if it fails, or may count in its place. Else return the run."""
+        seed, until = trial.job.plan.seed, round_time(trial.record.trace.times[-1] / 2)
+        self.stage = f"repeating half of seed {seed}"
+        part = _require_trial(next(self.pool.try_jobs([Job(trial.record.plan, until)])))
+        if part.judgement.fault and part.judgement.fault != "hang":
+            return part
+        if (
+            part.judgement.fault
+            or part.judgement.doubt
+            or self.partial_runs >= self.campaign.size // _RUNS_FOR_EACH_PARTIAL
+        ):
+            return trial
+        self.partial_runs += 1
+        self.warnings[f"seed {seed} counts only until {until:g} s, because {trial.judgement.doubt}"] = None
+        return part
 
     def _retry_hang(self, trial: Trial) -> Trial:
         """Return a second trial in place of a hang, because a first start may compile, and a machine may be busy."""
@@ -157,7 +182,8 @@ class _Tester:
 
     def _repeat(self, trial: Trial, until: float | None) -> Trial:
         self.stage = f"repeating seed {trial.job.plan.seed}"
-        return self._retry_hang(_require_trial(next(self.pool.try_jobs([Job(trial.record.plan, until)]))))
+        job = Job(without_late_copies(trial.record.plan, until), until)
+        return self._retry_hang(_require_trial(next(self.pool.try_jobs([job]))))
 
     def _reduce(self, failed: Trial) -> None:
         """Repeat a failure, and shrink it if it comes again. A hang is left as it is, because each try would wait."""
@@ -171,13 +197,14 @@ class _Tester:
         if not self.repeats:
             self._note_no_repeat(failed, again)
             return
-        self.failed = best = again
-        tries = 0 if self.campaign.is_replay else self.campaign.options.shrink
-        tries = 50 if tries is None else tries
-        self.stage = f"shrinking seed {best.job.plan.seed}: {count(len(best.record.plan.items), 'item')}"
-        for best in shrink(again, _simpler_plans, self._attempt, tries):
+        reduction = Reduction(
+            self.pool, failed.record.cost, 0 if self.campaign.is_replay else self.campaign.options.shrink
+        )
+        for best in chain([again], reduction.smaller_trials(again)):
             self.failed = best
             self.stage = f"shrinking seed {best.job.plan.seed}: {count(len(best.record.plan.items), 'item')}"
+        if reduction.is_cut_short:
+            self.warnings["the failure may not be the smallest: `--shrink 200` tries more plans"] = None
         if best.job.until != best.failure_time:
             last = self._repeat(best, best.failure_time)
             if last.judgement.fault == best.judgement.fault:
@@ -188,12 +215,6 @@ class _Tester:
     def _note_no_repeat(self, trial: Trial, again: Trial) -> None:
         self.repeats = False
         self.warnings[_describe_unrepeatable(trial.record, again.record)] = None
-
-    def _attempt(self, best: Trial, plans: list[Plan]) -> Iterator[Trial | None]:
-        until, plan = best.failure_time, best.record.plan
-        until = until if until is None else min(until + _SLACK * plan.seconds, plan.seconds + plan.calm)
-        for trial in self.pool.try_jobs(Job(each, until) for each in plans):
-            yield trial if isinstance(trial, Trial) and trial.judgement.fault == best.judgement.fault else None
 
     def _verdict(self, cut: Cut, lost: str, stopped: str) -> ProgramVerdict:
         """`lost` describes a bug in a worker, and `stopped` what else has ended the test early."""
@@ -222,6 +243,7 @@ class _Tester:
             outcome = Outcome.UNKNOWN
         else:
             outcome = Outcome.PASSED
+        partial = f"only the first half of {count(self.partial_runs, 'run')} could be checked"
         shown = self.failed or self.undecided
         workload = find_workload(campaign.first.workload)
         has_coverage = self.failed is None and tally.runs > self.undecided_runs
@@ -243,7 +265,7 @@ class _Tester:
             warnings=(*self.warnings, *(tally.warnings if has_coverage else ())),
             seconds=self.budget.clock.seconds,
             cut=cut,
-            shortened=self.shortened,
+            shortened=" and ".join(filter(None, (self.shortened, partial * bool(self.partial_runs)))),
         )
 
     def _show(self, trial: Trial) -> ProgramRun:
@@ -253,15 +275,6 @@ class _Tester:
         items = tuple(map(describe_item, plan.items))
         drawn = max(self.drawn, len(items))
         return ProgramRun(plan.seed, judgement, items, drawn, files_of(trial.record), stderr, self.repeats)
-
-
-def _simpler_plans(trial: Trial) -> Iterator[Plan]:
-    """Return the plan without each kind of its items, and then without each stretch."""
-    items = trial.record.plan.items
-    kinds = sorted({*map(kind_of, items)}, key=lambda kind: (kind == "request", kind))
-    without_kind = [tuple(item for item in items if kind_of(item) != kind) for kind in kinds]
-    shorter = (each for each in deletions(items) if each not in without_kind)
-    return (replace(trial.record.plan, items=each) for each in chain(without_kind, shorter))
 
 
 def _require_trial(answer: Trial | SpecError) -> Trial:
@@ -281,9 +294,10 @@ def _describe_unsent_parameters(campaign: Campaign) -> Iterator[str]:
 
 
 def _describe_unrepeatable(first: Record, again: Record) -> str:
-    files = {"trace": (first.trace.lines, again.trace.lines), "history": (first.history, again.history)}
+    traces = (map(json.dumps, each.trace.lines) for each in (first, again))
+    files = {"messages": (first.messages, again.messages), "trace": traces}
     differences = (
-        f" Line {number:,} of the {name} was {json.dumps(one):.300}, and then {json.dumps(other):.300}."
+        f" Line {number:,} of the {name} was {one:.300}, and then {other:.300}."
         for name, lines in files.items()
         for number, (one, other) in enumerate(zip(*lines, strict=False), 1)
         if one != other

@@ -8,11 +8,12 @@ from typing import Any
 from quorate.conform.runs import CheckedRun, RunChecker
 from quorate.history.check import check_history
 from quorate.source import Source
+from quorate.support.budget import ProcessorStopwatch
 from quorate.verdict.program import Judgement
 
 TRACE_FILE, HISTORY_FILE = "trace.ndjson", "history.ndjson"
 CHECK_SECONDS = 60.0
-"""The time limit of each check of a run."""
+"""The processor's time that each check of a run may take."""
 
 
 def lines_text(lines: Iterable[Any]) -> str:
@@ -34,5 +35,5 @@ def judge_run(
     """
     checked = checker.check(trace, name=os.path.join(directory, TRACE_FILE))
     source = Source(os.path.join(directory, HISTORY_FILE), lines_text(history))
-    consistency = check_history(source, model, level, CHECK_SECONDS) if history else None
+    consistency = check_history(source, model, level, CHECK_SECONDS, ProcessorStopwatch) if history else None
     return Judgement(checked.answer, consistency), checked

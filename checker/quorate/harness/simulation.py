@@ -380,7 +380,8 @@ class _Simulation:
         self.inputs += 1
         self.messages.append(json.dumps({"node": host.name, "input": line}))
         for output in host.process.answer(line, seconds):
-            self.messages.append(text := json.dumps({"node": host.name, "output": output}, sort_keys=True))
+            text = json.dumps(output, sort_keys=True)
+            self.messages.append(f'{{"node": {json.dumps(host.name)}, "output": {text}}}')
             self.bytes += len(text)
             if "idle" in output:
                 break

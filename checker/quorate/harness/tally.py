@@ -104,6 +104,7 @@ class Tally:
     def list_gaps(self) -> Iterator[str]:
         """Return a phrase for each thing that the runs do not cover, besides steps and branches."""
         campaign, spec = self.campaign, self.campaign.subject.spec
+        yield "other orders of steps and faults: a bug can hide in a step or branch that runs have taken"
         if (workload := find_workload(campaign.first.workload)) is None:
             yield "the consistency of replies to clients, which `--workload` checks"
         elif refused := [f"`{kind}`" for kind in workload.members if not self.succeeded[kind]]:

@@ -15,6 +15,7 @@ from quorate.harness.simulation import Program, Record, simulate
 from quorate.harness.workloads import WORKLOADS
 from quorate.language import ir
 from quorate.source import Diagnostic, SpecError
+from quorate.support.budget import ProcessorStopwatch
 from quorate.support.frozen import frozen
 from quorate.verdict import Conforms
 from quorate.verdict.program import Judgement
@@ -50,7 +51,7 @@ class Subject:
     directory: str
 
     def open_checker(self) -> RunChecker:
-        options = ConformanceOptions(self.max_states, CHECK_SECONDS, self.overrides)
+        options = ConformanceOptions(self.max_states, CHECK_SECONDS, self.overrides, clock=ProcessorStopwatch)
         return RunChecker(self.spec, self.renaming, options)
 
 

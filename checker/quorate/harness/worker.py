@@ -4,6 +4,7 @@ import os
 import queue
 import shutil
 import signal
+import sys
 import tempfile
 import threading
 from functools import cache, partial
@@ -14,7 +15,21 @@ from quorate.support import children, processes
 from quorate.support.resource_limits import lacking_resource
 
 
+def _fork_with_keeper() -> None:
+    """Return in a child. This process stays behind, to end what the child leaves if it is killed, and ends like it."""
+    processes.adopt_orphans()
+    if not (child := os.fork()):
+        os.setpgid(0, 0)
+        return
+    code = os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
+    processes.end_descendants(())
+    if code < 0:
+        os.kill(os.getpid(), -code)
+    sys.exit(code)
+
+
 def main() -> None:
+    _fork_with_keeper()
     answers, requests = children.connect_to_parent(), children.requests_of_parent()
     nowhere = os.open(os.devnull, os.O_RDWR)
     for stream in (0, 1):  # the glue must neither read the jobs nor print among the answers

@@ -18,7 +18,7 @@ from quorate.history.read.notations import Notation, parse_value
 from quorate.history.undecided import UndecidableHistory
 from quorate.history.values import show_value, to_literal
 from quorate.source import Diagnostic, Source, SpecError
-from quorate.support.budget import STOPS, Budget, cause_of
+from quorate.support.budget import STOPS, Budget, Stopwatch, cause_of
 from quorate.support.frozen import frozen
 from quorate.verdict import Consistency, Cut
 
@@ -35,9 +35,11 @@ class Workload:
     negative_balances: bool = False
 
 
-def check_history(path: str | Source, model: str, level: str, timeout: float | None = None) -> Consistency:
+def check_history(
+    path: str | Source, model: str, level: str, timeout: float | None = None, clock: type[Stopwatch] = Stopwatch
+) -> Consistency:
     """Whether the history in a file or text is consistent. Raises SpecError if it is not a valid history."""
-    return next(check_files([path], Workload(model), [level], timeout))
+    return next(check_files([path], Workload(model), [level], timeout, clock=clock))
 
 
 def check_files(
@@ -47,6 +49,7 @@ def check_files(
     timeout: float | None = None,
     merge: bool = False,
     stage: Stage = lambda _: None,
+    clock: type[Stopwatch] = Stopwatch,
 ) -> Iterator[Consistency]:
     """The answer for each level about one history. Raises SpecError.
 
@@ -55,7 +58,7 @@ def check_files(
     """
     _check_options(workload, levels)
     names = (path if isinstance(path, str) else path.name for path in paths)
-    budget, about = Budget(timeout), _inconclusive_result(" + ".join(names), workload.model)
+    budget, about = Budget(timeout, clock=clock()), _inconclusive_result(" + ".join(names), workload.model)
     cut: Cut = ""
     try:
         about, decide = _read_history(Log(paths, merge, budget, stage), workload, about)
@@ -67,7 +70,7 @@ def check_files(
     for level in levels:
         stage(f"checking {level} on {about.operations:,} operations of {about.file}")
         yield _decide_timed(decide, replace(about, level=level), budget)
-        budget = Budget(timeout)
+        budget = Budget(timeout, clock=clock())
 
 
 def _check_options(workload: Workload, levels: Sequence[str]) -> None:

@@ -61,6 +61,14 @@ class Stopwatch:
         return time.process_time() - self._used
 
 
+class ProcessorStopwatch(Stopwatch):
+    """Measures only the time of this process, so that the load of the machine does not decide what fits a limit."""
+
+    @property
+    def seconds(self) -> float:
+        return self.processor_seconds
+
+
 @frozen
 class Budget:
     """The `seconds` that some work may take, and the bytes of `memory` that the process may use. None means no limit.
@@ -100,7 +108,7 @@ class Budget:
     def sub_budget(self, seconds: float) -> Budget:
         """The budget for a part of the work that begins now. It ends after these seconds, or with this budget."""
         left = self.seconds_left
-        return Budget(min(seconds, inf if left is None else left), self.memory)
+        return Budget(min(seconds, inf if left is None else left), self.memory, type(self.clock)())
 
     def reproduction_budget(self, spent: float) -> Budget:
         """The `sub_budget` for making a result repeatable that took these seconds.

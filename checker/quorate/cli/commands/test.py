@@ -72,7 +72,7 @@ def _is_number(text: str) -> bool:
     metavar="FAULT",
     help="Leave out loss, duplication, delay, reordering, partition or crash; repeatable.",
 )
-@click.option("--shrink", type=click.IntRange(0), metavar="N", help="Try at most N smaller plans; default: 50.")
+@click.option("--shrink", type=click.IntRange(0), metavar="N", help="Try N smaller plans; default: at most 50.")
 @click.option("--replay", type=click.Path(), metavar="PLAN", help="Run only this saved plan.")
 @click.option("-o", "--out", metavar="DIR", help="Output directory for a failure; default: quorate-failure.")
 @click.option(
