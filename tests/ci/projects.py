@@ -7,6 +7,8 @@ import sys
 from dataclasses import dataclass
 from pathlib import Path
 
+from tests.caches import without_results
+
 GOOD = """\
 spec Good{n}
 
@@ -115,7 +117,7 @@ class Project:
     def environment(self) -> dict[str, str]:
         """Return the environment without variables that GitHub Actions may have set on this machine."""
         mine = {key: value for key, value in os.environ.items() if not key.startswith("GITHUB_")}
-        return {**mine, "QUORATE_CACHE": str(self.cache), "COLUMNS": "160", "NO_COLOR": "1"}
+        return {**mine, "QUORATE_CACHE": without_results(self.cache), "COLUMNS": "160", "NO_COLOR": "1"}
 
     def quorate(self, *arguments: str, **variables: str) -> Ran:
         ran = subprocess.run(
