@@ -154,6 +154,7 @@ def test_a_violation_shows_the_counterexample_and_no_traceback(project: Path) ->
     assert {"states", "assurance", "outcome"} <= properties.keys() and properties["cached"] == "false"
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_tests_can_be_chosen_and_the_first_failure_ends_the_run(project: Path) -> None:
     assert run(project, "-q", "-k", "only_reachables").stdout.splitlines()[-1].startswith("5 passed, 13 deselected")
@@ -182,6 +183,7 @@ def test_an_instance_is_explored_once_for_all_its_tests(project: Path) -> None:
     assert not (project / "explored").exists(), "the verdicts of the first run were kept"
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_proof_has_a_test_for_each_property(project: Path) -> None:
     (project / "token.spec").write_text(TOKEN)
@@ -220,6 +222,7 @@ def test_errors_of_a_spec_are_reported_with_their_places(project: Path) -> None:
     assert "Traceback" not in ran.stdout
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_settings_of_the_project_apply(project: Path) -> None:
     (project / "quorate.toml").write_text('baseline = ["light.spec:broken:NotBothGreen"]\nskip = ["*:expected"]\n')
@@ -229,6 +232,7 @@ def test_settings_of_the_project_apply(project: Path) -> None:
     assert run(project, "--spec-timeout", "soon").returncode == 4
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_specs_are_collected_only_if_enabled(project: Path) -> None:
     (project / "sub").mkdir()

@@ -270,6 +270,7 @@ def test_a_bound_of_the_instance_decides_nothing(lines, says):
     assert says in result.message
 
 
+@pytest.mark.costly(per_commit=10)
 @pytest.mark.parametrize(
     "line",
     [
@@ -287,6 +288,7 @@ def test_a_misspelt_step_is_an_error_at_its_line(line):
     assert (error.code, error.span.text, bool(error.hint)) == ("Q0514", line, True)
 
 
+@pytest.mark.costly(per_commit=11)
 @pytest.mark.parametrize(
     ("lines", "status"),
     [

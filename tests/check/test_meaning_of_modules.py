@@ -219,6 +219,7 @@ def test_a_long_false_assumption_fails_each_search_of_a_loaded_module(tmp_path):
             module.check()
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.compiler
 def test_a_search_uses_a_part_of_a_symmetry_with_too_many_permutations(tmp_path, monkeypatch):

@@ -138,6 +138,7 @@ def test_the_advice_for_a_missing_or_failed_ranking_is_the_search(
     assert capsys.readouterr().err.endswith("To look for a proof of liveness: quorate infer a.spec --write\n")
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_pytest_skips_the_proof_of_liveness_and_warns_if_nothing_checks_it() -> None:
     Path("a.spec").write_text(RETRY)

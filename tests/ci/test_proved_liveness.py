@@ -100,6 +100,7 @@ def test_a_proof_hides_no_violation_and_does_not_lift_a_constraint(text: str) ->
     assert informed.properties == alone.properties and NOTE not in informed.notes
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_ci_uses_a_proof_only_in_a_build_that_has_it() -> None:
     Path("a.spec").write_text(f"# {Path.cwd()}\n{FOLLOWER}")
@@ -109,7 +110,7 @@ def test_ci_uses_a_proof_only_in_a_build_that_has_it() -> None:
     assert not ci_uses_proof(code=4)
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize(("selection", "jobs"), [("", "proof:\nthree:CatchesUp\n"), ("three", "three:\n")])
 def test_pytest_runs_a_proof_first_if_it_is_selected(selection: str, jobs: str) -> None:

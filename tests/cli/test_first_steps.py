@@ -213,6 +213,7 @@ reachable Seen
 """
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize(
     ("command", "advice", "code"),
     [

@@ -54,6 +54,7 @@ def run_interrupted(root: Path, moment: str, line: str) -> subprocess.CompletedP
     return subprocess.run(command, cwd=root / "project", env=environment, capture_output=True, text=True, timeout=30)
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("line", ["check lamp.spec --engine plain", "check Flip.tla", "tlc Flip.tla"])
 def test_a_compiler_that_has_just_started_is_ended(line: str, tmp_path: Path) -> None:
     ran = run_interrupted(tmp_path, 'interrupt_after(subprocess.Popen, "__init__", lambda p: "-o" in p.args)', line)

@@ -90,7 +90,7 @@ def test_a_misspelt_node_is_shown_with_its_line(quorate):
     assert re.findall(r"`(\w+)` first occurs here\n --> t.ndjson:(\d)", printed) == [("main", "1"), ("Main", "3")]
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("line", [" extends", "\nrefinement R of"])
 def test_a_long_chain_of_files_has_a_stated_limit(quorate, line):

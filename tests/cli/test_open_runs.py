@@ -36,6 +36,7 @@ def test_each_report_has_the_open_run(quorate):
     assert "misses the goal" in quorate("check late.spec --json --brief")[1]
 
 
+@pytest.mark.costly
 def test_the_command_of_an_open_run_decides_it(quorate):
     Path("late.spec").write_text(f"spec Late{LATE}".replace("require not done", "require not done and delay <= 3000"))
     quorate("check late.spec --engine interpreter --set Count=9 --json=a.json")
@@ -55,6 +56,7 @@ def test_an_open_run_fails_a_build_unless_the_baseline_lists_it(quorate):
     assert quorate("ci late.spec")[0] == 0
 
 
+@pytest.mark.costly
 def test_the_late_stages_have_names_and_can_be_skipped(quorate, monkeypatch):
     monkeypatch.setattr(progress, "FIRST_PLAIN_SECONDS", 0)
     monkeypatch.setattr(progress, "PLAIN_INTERVAL_SECONDS", 0)

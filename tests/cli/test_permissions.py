@@ -79,6 +79,7 @@ def test_ci_does_not_pass_over_a_closed_module(refusal, name):
     assert f"`{name}`" in refusal("quorate ci", {name: ""}, closed=name)
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize("pattern", ["*/*.tla", "**/?.tla", "*/B.tla"])
 @pytest.mark.parametrize("mode", [0, 0o100, 0o400])
 def test_a_pattern_does_not_pass_over_a_closed_directory(refusal, pattern, mode):

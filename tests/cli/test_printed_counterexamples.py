@@ -73,7 +73,7 @@ def test_naive_specs(path: Path, output: Output, golden: Golden, monkeypatch: py
     golden(f"naive_{path.stem}", output(str(path.relative_to(ROOT)), engine))
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize(("spec", "instance"), EXPECTED_VIOLATIONS, ids=["_".join(one) for one in EXPECTED_VIOLATIONS])
 @pytest.mark.optimised

@@ -163,7 +163,7 @@ def test_an_editor_can_evaluate_an_expression(tlc: Tlc, start: str, config: str)
     assert tlc("Eval.tla -config Stairs.cfg", config, top=0)[0] == 10
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.compiler
 @pytest.mark.slow
 @pytest.mark.parametrize(

@@ -123,6 +123,7 @@ def test_a_search_with_few_addresses_continues_on_disk(tmp_path):
     assert f"{2**17 - 1} distinct states found, 0 states left" in output
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(("words", "lines"), [("-checkpoint 1", 1), ("-checkpoint 0", 0)])
 def test_a_checkpoint_is_named_while_the_search_runs(words, lines, tlc, little_memory, monkeypatch, capsys):
     search_on_disk, earlier = search.DiskSearch._search_on_disk, []

@@ -208,7 +208,7 @@ def put(value: Any, path: tuple[Any, ...], new: Any) -> None:
     value[path[-1]] = new
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("batch", range(4))
 def test_invalid_input_gives_a_verdict_or_diagnostics(batch: int, tmp_path: Path) -> None:

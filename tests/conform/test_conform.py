@@ -61,6 +61,7 @@ def follow(tmp_path: Path) -> Callable[..., Conformance]:
 # --- traces of the models -------------------------------------------------------------------------
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(("spec", "name"), [(RAFT, "raft"), (PAXOS, "paxos"), (MULTI, "multi-paxos"), (ZAB, "zab")])
 def test_the_samples_conform(spec: Spec, name: str) -> None:
     answer = conform(spec, [str(TRACES / f"{name}.ndjson")])

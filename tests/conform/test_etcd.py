@@ -145,6 +145,7 @@ def assert_reported(fault: Fault, events: Events, directory: Path) -> None:
     assert (found.fault.line, found.fault.action) == (position + 1, action)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_the_published_example_conforms(example: Path) -> None:
     found = check(example)
@@ -163,6 +164,7 @@ def test_a_fault_in_the_recorded_trace_is_reported(fault: Fault, tmp_path: Path)
     assert_reported(fault, recorded(), tmp_path)
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("window", [20_000, 400])
 def test_each_server_can_have_its_own_file(window: int, tmp_path: Path) -> None:
@@ -172,6 +174,7 @@ def test_each_server_can_have_its_own_file(window: int, tmp_path: Path) -> None:
     assert all(each.text.startswith("steps that a crash has undone") for each in found.not_done)
 
 
+@pytest.mark.costly(per_commit=4)
 @pytest.mark.parametrize(
     ("change", "code"),
     [

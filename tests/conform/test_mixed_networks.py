@@ -101,6 +101,7 @@ def test_proofs_replace_only_uses_that_allow_more_steps(look: str, is_replaced: 
     assert any(transit_variables_read(spec, action) for action in spec.actions) is not is_replaced
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_step_that_needs_the_absence_of_a_message_is_proved_on_the_declared_network() -> None:
     more = "invariant Early\n    seen => Node.b > 0\ninvariant Sent\n    Node.begun => sent B"
@@ -112,6 +113,7 @@ def test_a_step_that_needs_the_absence_of_a_message_is_proved_on_the_declared_ne
     assert [p.status for p in verdict.properties] == [Status.HOLDS] * 3
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("number", range(4, 10))
 def test_random_specs_agree_with_their_longer_form_and_their_runs(tmp_path: Path, number: int) -> None:

@@ -103,6 +103,7 @@ def corrupted(events, chance):
     return events
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("first", range(0, 120 if THOROUGH else 6, 6))
 def test_walks_conform_and_corrupted_walks_have_the_answer_of_the_oracle(first, tmp_path):
     answers, path = Counter(), tmp_path / "trace.ndjson"

@@ -190,6 +190,7 @@ def test_a_field_gives_no_parameter_outside_of_its_range() -> None:
     assert run(HEAD, {**ask(n=3), "action": "ask"}).answer.answer is NO
 
 
+@pytest.mark.costly(per_commit=4)
 @pytest.mark.parametrize(
     "event",
     [
@@ -743,6 +744,7 @@ def test_two_broadcasts_of_one_step_need_a_copy_for_each_node(head):
     assert answer.answer is YES and any("`to` of `Ping`" in each.text for each in answer.not_done)
 
 
+@pytest.mark.costly(per_commit=6)
 @pytest.mark.slow
 @pytest.mark.parametrize("head", [HEAD, INPUTS], ids=["step", "input"])
 @pytest.mark.parametrize(

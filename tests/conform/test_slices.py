@@ -52,6 +52,7 @@ UPDATES = [
 ]  # fmt: skip
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_slices_agree_with_the_search_of_all_orders(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     answers, refutes = list[bool](), Slicer.refutes

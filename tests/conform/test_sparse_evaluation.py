@@ -35,7 +35,7 @@ def answer(interpreter: Interpreter, clause: Expr, state: State) -> bool | str:
         return fault.message
 
 
-@pytest.mark.costly(per_commit=12)
+@pytest.mark.costly(per_commit=3)
 @pytest.mark.parametrize("path", by_spec(SPECS))
 def test_steps_equal_those_of_the_interpreter(path: Path) -> None:
     spec = loaded(path).spec

@@ -81,6 +81,7 @@ BAD = {
 }
 
 
+@pytest.mark.costly(per_commit=10)
 @pytest.mark.parametrize("network", [SET, "fifo, breaking"])
 @pytest.mark.parametrize("name", [*GOOD, *BAD])
 def test_a_restart_reads_back_what_the_disk_can_have(name: str, network: str, tmp_path: Path) -> None:
@@ -100,6 +101,7 @@ def test_the_first_state_is_on_the_disk(tmp_path: Path) -> None:
     assert answers == [Conforms.YES, Conforms.NO]
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize("network", NETWORKS)
 def test_random_runs_conform(network: str, tmp_path: Path) -> None:
     writer = EventWriter(mirror(network), mirror(network).instances[0])
@@ -110,6 +112,7 @@ def test_random_runs_conform(network: str, tmp_path: Path) -> None:
             assert answer.answer is Conforms.YES, answer.fault
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(("last", "expected"), [(30, Conforms.YES), (29, Conforms.NO)])
 def test_a_long_trace_is_checked_in_pieces(
@@ -152,6 +155,7 @@ MIXED = replaced(
 )
 
 
+@pytest.mark.costly(per_commit=4)
 @pytest.mark.parametrize("text", [EARLY, MIXED], ids=["one network", "two networks"])
 @pytest.mark.parametrize("ordered", [True, False])
 @pytest.mark.parametrize(("heard", "answer"), [("13", Conforms.YES), ("123", Conforms.YES), ("132", Conforms.NO)])

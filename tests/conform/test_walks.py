@@ -131,7 +131,7 @@ def test_ends_of_rounds_are_inferred(name: str, follow: Callable[..., Conformanc
         assert answer.answer is Conforms.YES or "stop" in str(events), answer.reason
 
 
-@pytest.mark.costly(per_commit=18)
+@pytest.mark.costly(per_commit=6)
 @every_spec
 def test_a_map_translates_all_names(path: Path, follow: Callable[..., Conformance]) -> None:
     """The system uses its own names for everything."""
@@ -279,6 +279,7 @@ def compared(chosen: Iterable[int], directory: Path) -> int:
     return count
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_random_traces_of_small_specs(tmp_path: Path) -> None:
     assert compared(range(60), tmp_path) >= 50

@@ -73,6 +73,7 @@ def test_the_engines_refuse_the_listed_pairs(engine: Engine, pair: Pair) -> None
         assert reason in "\n".join(campaign.accounts.omissions())
 
 
+@pytest.mark.costly(per_commit=8)
 @pytest.mark.parametrize("feature", sorted({*F} - {F.DEADLOCK, F.SYMMETRY, F.VIEW}))
 @pytest.mark.slow
 def test_a_feature_is_recognised_only_where_it_is(feature: F) -> None:

@@ -25,7 +25,7 @@ def wrong(seed, number):
             yield text
 
 
-@pytest.mark.costly(per_commit=3)
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("number", range(2 * len(FAMILIES)))
 @pytest.mark.parametrize("seed", seeds(range(6), 1))
 def test_a_spec_is_proved_exactly_if_its_assumptions_can_be_true(seed, number):

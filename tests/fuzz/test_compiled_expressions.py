@@ -106,7 +106,7 @@ def test_signs_shifts_and_unused_operands(tmp_path: Path) -> None:
     assert differences([[statement] for statement in EDGES], tmp_path) == {}
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(range(40), 3))
 def test_random_statements(seed: int, tmp_path: Path) -> None:

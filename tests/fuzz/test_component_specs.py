@@ -18,6 +18,7 @@ REACHABLE = re.compile(r"^reachable .*\n(    .*\n)*", re.MULTILINE)  # a compone
 SOME_KINDS = ("safety", "values", "liveness", "hints", "protocols", "two-states", "networks")
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", KINDS if THOROUGH else SOME_KINDS)
 def test_a_component_behaves_as_it_does_alone(kind: str) -> None:
@@ -32,6 +33,7 @@ def test_a_component_behaves_as_it_does_alone(kind: str) -> None:
         assert outcome(case, exports) == wanted, files
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", KINDS if THOROUGH else ("protocols", "requests"))
 def test_the_steps_of_a_component_keep_their_guards_and_fairness_to_themselves(kind: str) -> None:

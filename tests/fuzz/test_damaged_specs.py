@@ -74,7 +74,7 @@ def test_work_on_damaged_specs_is_limited_by_their_length() -> None:
         assert calls < 1_000 * sum(map(len, (text, *bases))), f"seed {seed}"
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("batch", range(BATCHES // 2))
 def test_damaged_specs_are_explored_or_refused(batch: int) -> None:

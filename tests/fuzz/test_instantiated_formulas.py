@@ -71,6 +71,7 @@ def refuted(seed):
     return None
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("seed", seeds(range(8), 1))
 def test_formulas_with_a_model_are_not_refuted(seed):
     assert refuted(seed) is None

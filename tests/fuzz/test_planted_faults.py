@@ -28,7 +28,7 @@ def test_fault_is_found_in_its_spec(name: str) -> None:
     assert found and found.what not in ("NameError", "AttributeError"), "the planted text may have an old name"
 
 
-@pytest.mark.costly(per_commit=12)
+@pytest.mark.costly(per_commit=3)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", FAULTS)
 def test_fault_is_found_in_a_random_spec(name: str) -> None:

@@ -6,6 +6,7 @@ from tests.catalogue import seeds
 from tests.fuzz.campaign import Campaign
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.compiler
 @pytest.mark.parametrize("seed", seeds(range(8), 1))

@@ -100,6 +100,7 @@ def compare(text, chance):
     return [result.status for result in results]
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_scenarios_agree_with_the_steps_of_the_interpreter():
     families = ("safety", "disks", "values", "links", "protocols", "choices", "maps", "unions", "steps")

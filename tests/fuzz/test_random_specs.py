@@ -56,7 +56,7 @@ def test_proved_rankings_hold() -> None:
     assert all(campaign.outcomes[outcome] for outcome in OUTCOMES)
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("first", [0, 3], ids=["by kind", "slow"])
 def test_proved_rankings_hold_with_changing_messages_and_slow_steps(first: int) -> None:
@@ -91,6 +91,7 @@ def test_engines_agree_on_computed_bounds_of_ranges() -> None:
     assert campaign.checked["induction_agrees"] and not campaign.refused and not campaign.unsupported.total()
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_engines_agree_on_the_order_of_queues() -> None:
     campaign = Campaign(0, ["compiled_code_agrees", "export_agrees"])
@@ -141,6 +142,7 @@ def test_engines_agree_where_they_did_not(path: Path) -> None:
         assert campaign.check(check, case) is None
 
 
+@pytest.mark.costly(per_commit=3)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("kind", "specs"),

@@ -8,7 +8,7 @@ from tests.fuzz.features import Feature as F
 from tests.fuzz.solvers import solving_here
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.compiler
 @pytest.mark.parametrize(

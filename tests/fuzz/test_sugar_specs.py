@@ -6,6 +6,7 @@ from tests.fuzz.campaign import Campaign
 from tests.fuzz.solvers import solving_here
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.compiler
 @pytest.mark.parametrize("kind", ["sugar", "huge-keys"])

@@ -6,6 +6,7 @@ from quorate.language.passes import views
 from tests.fuzz.campaign import Campaign
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.compiler
 def test_views_change_no_result() -> None:

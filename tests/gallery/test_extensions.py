@@ -6,6 +6,7 @@ from quorate.source import Source
 from tests.catalogue import ROOT, spec_of
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("base", ["raft_membership", "raft_joint_consensus", "raft_complete", "real/raft_etcd"])
 def test_an_extension_has_the_definitions_of_raft_and_nothing_of_the_private_proof(base):

@@ -31,7 +31,7 @@ from tests.mutants import MUTANTS, load_mutant
 SHORT = {"paxos_ignores_votes", "ticket_lock", "two_phase_commit"}
 
 
-@pytest.mark.costly(per_commit=50)
+@pytest.mark.costly(per_commit=12)
 @pytest.mark.optimised  # some of these searches are long
 @pytest.mark.parametrize("path", by_spec(MUTANTS, quick=SHORT))
 def test_mutant_is_killed(path: Path) -> None:
@@ -229,7 +229,7 @@ GUARDS_WITHOUT_MUTANT = {
 # --- fairness
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize("path", by_spec(LIVE, quick={"spin_lock", "ticket_lock_liveness"}))
 def test_every_fair_step_is_needed(path: Path) -> None:
     """Each one prevents a violation in some instance, and each strongly fair one would not if it were weakly fair."""

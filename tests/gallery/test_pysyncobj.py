@@ -52,6 +52,7 @@ def test_three_processes_of_the_released_version_deviate(tmp_path: Path) -> None
     assert found.fault.action in ("on AppendEntries", "on AppendReply")  # a late reply can come first
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_three_corrected_processes_conform(tmp_path: Path) -> None:
     stalls_and_kills(tmp_path, corrected=True)

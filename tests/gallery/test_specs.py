@@ -221,6 +221,7 @@ BY_HAND: list[tuple[str, str, Model]] = [
 ]
 
 
+@pytest.mark.costly(per_commit=4)
 @pytest.mark.slow
 @pytest.mark.parametrize(("spec", "name", "model"), BY_HAND, ids=[f"{s}-{n}" for s, n, _ in BY_HAND])
 def test_count_equals_that_of_the_independent_model(spec: str, name: str, model: Model) -> None:
@@ -228,6 +229,7 @@ def test_count_equals_that_of_the_independent_model(spec: str, name: str, model:
     assert [e.count for e in decl.expected if isinstance(e, ir.ExpectStates)] == [count(model)]
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(("acceptors", "ballots"), [(4, 2), (3, 3)])
 def test_larger_paxos_equals_the_independent_model(acceptors: int, ballots: int) -> None:

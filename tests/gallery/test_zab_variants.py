@@ -59,6 +59,7 @@ def rejected(tmp_path):
     return rest
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(("common", "new"), RUNS.values(), ids=RUNS)
 def test_only_the_concurrent_leader_has_the_run(common, new, rejected):
     assert rejected("zab_concurrent", f"{common}, {new}") == ""
@@ -116,7 +117,7 @@ def checked(text):
     return quorate.loads(text, str(ROOT / "specs" / "in_order.spec")).check(engine="plain", threads=1)
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.compiler
 @pytest.mark.optimised
 @pytest.mark.parametrize(

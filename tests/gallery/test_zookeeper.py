@@ -52,6 +52,7 @@ def edit_disk(run: Path, change: Callable[[list[bytes]], list[bytes]]) -> None:
     (run / "s1" / "log.100000001").write_bytes(bytes(16) + b"".join(records))
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_the_only_deviation_is_the_early_write_of_the_epoch(run: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["check", str(run)]) == 1
@@ -82,6 +83,7 @@ PLANTED = {
 }
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("fault", PLANTED)
 def test_a_planted_fault_is_rejected(run: Path, fault: str) -> None:
@@ -97,6 +99,7 @@ def test_an_acknowledged_transaction_must_be_on_the_disk(run: Path) -> None:
     assert check(run, run).answer is Conforms.NO
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_repeated_transaction_on_a_disk_fails_the_check(run: Path, capsys: pytest.CaptureFixture[str]) -> None:
     edit_disk(run, lambda contents: contents[:3] + contents[1:])
@@ -146,6 +149,7 @@ def test_no_server_starts_in_a_namespace_with_a_route(tmp_path: Path, monkeypatc
         cluster.record(tmp_path, 1, True)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_run_with_three_kills_deviates_only_at_the_writes_of_epochs(tmp_path: Path) -> None:
     directory = Path(os.environ.get("QUORATE_DATA", os.devnull)) / "logs" / "zk1"

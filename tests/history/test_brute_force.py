@@ -170,6 +170,7 @@ def test_all_histories_of_three_operations() -> None:
                     assert is_sequential(operations, REGISTER) == explained(operations, REGISTER, in_program_order)
 
 
+@pytest.mark.costly
 @given(registers(keys=("x",)))
 @settings(max_examples=400)
 @pytest.mark.slow
@@ -270,6 +271,7 @@ def test_keys_can_be_checked_separately(operations: list[Operation]) -> None:
     assert (answer == "consistent") == explained(operations, REGISTER, in_time)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @given(registers())
 @settings(max_examples=300)
@@ -323,6 +325,7 @@ def test_locks_lists_and_strings_agree_with_all_orders(model: str, runs: int) ->
     assert answers == {False, True}
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("runs", RUNS)
 def test_the_shortcuts_agree_with_the_general_search_on_longer_histories(runs: int) -> None:
     answers = {is_linearizable(random_run(random.Random(seed), "register", 25), REGISTER) for seed in range(runs)}
@@ -343,6 +346,7 @@ def correct_run(rng: random.Random, size: int) -> list[Operation]:
     return found
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("runs", RUNS)
 def test_a_search_in_pieces_agrees_with_the_general_search(runs: int, monkeypatch: pytest.MonkeyPatch) -> None:
     answers = []
@@ -471,6 +475,7 @@ def is_ordered(operations: Sequence[Operation], pairs: Sequence[Pair]) -> bool:
     )
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @given(registers(once=True, most=7))
 @settings(max_examples=600)
@@ -484,6 +489,7 @@ def test_monotonic_writes(operations: list[Operation]) -> None:
     assert SESSIONS["monotonic-writes"](operations) == is_ordered(operations, pairs)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @given(registers(once=True, most=7))
 @settings(max_examples=600)

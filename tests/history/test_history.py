@@ -291,6 +291,7 @@ def store(count: int, clients: int, seed: int, values: int | None = None, unknow
     ]
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.slow
 @pytest.mark.parametrize("level", ["linearizable", "sequential"])
 @pytest.mark.parametrize(("clients", "values"), [(10, None), (50, None), (10, 5)])
@@ -300,6 +301,7 @@ def test_long_histories_of_many_clients(clients: int, values: int | None, level:
     assert len(steps) <= 5 * len(operations)
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("level", ["linearizable", "sequential", "monotonic-reads"])
 def test_a_stale_read_is_reported_with_few_operations(level: str) -> None:

@@ -83,6 +83,7 @@ def test_causes_give_the_lemmas(text):
     assert found.proved and found.patch is not None and found.patch.lemmas
 
 
+@pytest.mark.costly(per_commit=1)
 @with_each_spec
 def test_a_mistake_is_not_proved(text):
     found = repaired(replaced(text, MISTAKES[text]))

@@ -144,6 +144,7 @@ def test_an_interrupt_saves_what_was_shown_and_a_killed_run_is_resumed(
     assert holding(quorate.load("mixed.spec").prove(hunt=False)) >= {"Safe", "Asked"}
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.compiler
 def test_no_checkpoint_proves_a_property_that_a_long_run_violates(checkpoints_at_once):

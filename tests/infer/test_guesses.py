@@ -56,11 +56,13 @@ def repaired(tmp_path, text, **options):
     return quorate.load(path).infer(jobs=1, total=120, **options)
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("guesses", ["", "# nothing\n", "define x = (\n", "lemma Empty\n"])
 def test_a_file_without_a_guess_changes_nothing(tmp_path, guesses):
     assert repaired(tmp_path, LIGHTS, guesses=guesses, hunt=False).proved
 
 
+@pytest.mark.costly
 def test_lemmas_are_found_beside_a_range_that_only_a_constraint_keeps(tmp_path):
     more = """
 state seen: Bool = false
@@ -90,6 +92,7 @@ instance small
     assert {p.status for p in found.repaired.properties} == {quorate.Status.HOLDS}
 
 
+@pytest.mark.costly
 def test_a_bound_that_is_strict_under_a_condition(tmp_path):
     text = """
 spec Ballots

@@ -140,6 +140,7 @@ def test_the_lemmas_of_a_lock_are_found() -> None:
     assert "c in granted and d in granted => c == d" in proved_text(repaired(LOCK))
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     ("line", "complete"),
     [
@@ -185,6 +186,7 @@ def test_new_lemmas_are_proved_again_from_an_empty_cache_with_another_seed(monke
     assert not any("not repeated" in note for note in found.verdict.notes)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_proof_that_fails_with_another_seed_has_a_note(monkeypatch):
     def unlucky(spec, options, progress, hints):
@@ -321,6 +323,7 @@ instance small
 """
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_lemma_can_construct_a_member_of_a_union():
     found = repair(load_source(Source("handover.spec", HANDOVER)).spec, OPTIONS)

@@ -150,6 +150,7 @@ instance two
 """
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.compiler
 def test_processes_are_ranked_by_their_labels_and_a_lock_has_a_holder() -> None:

@@ -53,7 +53,7 @@ def proof_spec(directory, text):
     return spec_for_every_size(Import(request).loaded.spec)[0]
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize("name", MODULES)
 def test_the_lemmas_of_a_module_are_found(name, tmp_path):
     found = infer(tmp_path, MODULES[name].text)
@@ -118,6 +118,7 @@ def test_assumed_quorums_are_chosen_and_not_listed(tmp_path):
     assert {len(quorum) for quorum in lopsided.valuations[0].constants["Quorum"]} == {1, 2}
 
 
+@pytest.mark.costly
 def test_a_reported_vote_bounds_the_votes_before_the_report(tmp_path):
     source = ClauseSource(proof_spec(tmp_path, BALLOTS))
     texts = clause_texts(

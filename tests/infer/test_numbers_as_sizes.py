@@ -55,6 +55,7 @@ def test_only_a_number_that_ends_the_keys_of_a_map_is_a_size():
     assert all_sizes(doors, with_sizes(doors.instances[0], {"Key": 2, "N": 4})) == {"Key": 2, "N": 4}
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("assumed", "guard", "n"),

@@ -61,7 +61,7 @@ def repaired(directory, ending):
     return repair(load(directory / "stages.spec").spec, RepairOptions(ProofOptions(jobs=1, cache=False)))
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize("case", ENDINGS)
 def test_the_missing_lemma_is_found_beside(case, tmp_path):
     found = repaired(tmp_path, ENDINGS[case])

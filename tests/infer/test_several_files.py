@@ -25,7 +25,7 @@ FILES = {
 OPTIONS = ["--jobs=1", "--no-hunt"]
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize("names", [[*FILES], [*reversed(FILES)], ["other.spec", "./base.spec"]])
 def test_a_lemma_for_a_base_does_not_break_its_extensions(tmp_path, monkeypatch, names):
     monkeypatch.chdir(tmp_path)

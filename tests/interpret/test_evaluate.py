@@ -141,6 +141,7 @@ states = st.fixed_dictionaries(
 )
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @given(formulas("bool"), states)
 @settings(max_examples=120)

@@ -146,7 +146,7 @@ def test_expressions_have_types_without_ranges() -> None:
         assert not isinstance(expr.type, t.Option) or not isinstance(expr.type.item, t.Range), shown(expr)
 
 
-@pytest.mark.costly(per_commit=34)
+@pytest.mark.costly(per_commit=12)
 @pytest.mark.parametrize("name", [*one_in(4, EXAMPLES), *one_in(len(SPECS), SPECS)])
 @pytest.mark.parametrize("network", ["declared", "set"])
 def test_bound_names_are_unique_and_operands_have_matching_types(name: str, network: str) -> None:

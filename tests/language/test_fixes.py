@@ -340,11 +340,13 @@ def fixes_to(written: str, meant: str) -> tuple[Fix, ...]:
 SAFE[TABS] = TABS.expandtabs(4)
 
 
+@pytest.mark.costly(per_commit=20)
 @pytest.mark.parametrize("written", SAFE)
 def test_safe_fixes_give_the_spec_that_was_meant(written: str) -> None:
     assert all(fix.safe for fix in fixes_to(written, SAFE[written]))
 
 
+@pytest.mark.costly(per_commit=14)
 @pytest.mark.parametrize("written", GUESSES)
 def test_a_fix_that_can_change_the_meaning_says_so(written: str) -> None:
     assert not fixes_to(written, GUESSES[written])[0].safe

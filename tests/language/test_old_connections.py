@@ -126,6 +126,7 @@ def successors(s):
         yield s._replace(echoed=s.echoed[1:], echoes=s.echoes | {s.echoed[0]})
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("name", ["interpreter", pytest.param("plain", marks=pytest.mark.slow)])
 def test_the_nodes_receive_the_same_as_if_one_waited_in_the_sync(name):
     seen, todo = {Talk()}, [Talk()]

@@ -502,7 +502,7 @@ EXPRESSIONS = (
 )  # fmt: skip
 
 
-@pytest.mark.costly(per_commit=55)
+@pytest.mark.costly(per_commit=28)
 @pytest.mark.parametrize("path", by_spec(SPECS, quick={"everything", *QUICK}))
 def test_positions_are_nested_and_ordered(path: Path) -> None:
     for node in nodes(parsed(path.read_text(encoding="utf-8"))):

@@ -77,6 +77,7 @@ def passes_run(monkeypatch):
     return run
 
 
+@pytest.mark.costly(per_commit=16)
 @pytest.mark.parametrize("path", [*LITTLE, *GALLERY], ids=lambda path: path.stem)
 def test_each_pass_leaves_a_well_formed_spec(path, passes_run):
     spec = load(path).spec

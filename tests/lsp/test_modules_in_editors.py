@@ -54,6 +54,7 @@ def test_a_saved_module_is_linted_checked_and_proved(tmp_path: Path) -> None:
         assert list(editor.lenses()) == ["check", "prove"]
 
 
+@pytest.mark.costly
 @pytest.mark.compiler
 def test_a_configuration_belongs_to_the_module_of_the_settings(tmp_path: Path) -> None:
     (tmp_path / "Dial.tla").write_text(DIAL)

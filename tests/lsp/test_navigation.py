@@ -92,7 +92,7 @@ def test_a_different_name_for_each_declaration_keeps_the_typed_form(index: Index
     assert typed_form(apply_edits(Workspace(), edits).index(index.source.name)) == typed_form(index)
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("file", ["ticket_lock", "components/lease_service", "components/fenced_store"])
 def test_renaming_each_name_in_turn_keeps_the_typed_form_of_all_extensions(file: str) -> None:

@@ -207,6 +207,7 @@ def test_requests_about_names_and_format(editor: Editor) -> None:
         assert editor.ask("definition", position=at(0, 0)) is None
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("capable", [True, False])
 def test_markdown_and_nested_symbols_are_only_for_clients_that_announce_them(capable: bool, tmp_path: Path) -> None:
@@ -224,6 +225,7 @@ def test_markdown_and_nested_symbols_are_only_for_clients_that_announce_them(cap
         assert (last["name"], last["containerName"], last["location"]["uri"]) == ("up", "role Node", editor.uri)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_an_extension_follows_the_unsaved_text_of_its_base(editor: Editor, tmp_path: Path) -> None:
     base, extension = editor.uri, (tmp_path / "more.quorate").as_uri()
@@ -240,6 +242,7 @@ def test_an_extension_follows_the_unsaved_text_of_its_base(editor: Editor, tmp_p
     assert list(editor.lenses()) == ["prove", "check"]
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_counterexample_is_sent_to_an_editor_that_shows_reports(tmp_path: Path) -> None:
     with session(tmp_path, showsReports=True) as editor:
@@ -308,6 +311,7 @@ def test_a_failed_proof_is_repaired_by_a_quick_fix(editor: Editor) -> None:
     assert "proved for every size" in editor.message()
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_repair_shows_progress_can_be_cancelled_and_is_applied(tmp_path: Path) -> None:
     def answer(method: str, result: object) -> Any:

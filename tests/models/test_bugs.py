@@ -12,7 +12,7 @@ def named(bug: Bug) -> str:
     return bug.name
 
 
-@pytest.mark.costly(per_commit=7)
+@pytest.mark.costly(per_commit=3)
 @pytest.mark.slow
 @pytest.mark.parametrize("bug", BUGS, ids=named)
 def test_a_bug_occurs_in_its_plans(bug: Bug) -> None:

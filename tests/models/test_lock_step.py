@@ -36,7 +36,7 @@ def run(protocol, bug=None, **options):
     return load(f"specs/{spec}.spec").test(command, **settings | defaults | options)
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize("protocol", SETTINGS)
 def test_a_model_passes(protocol):
     verdict = run(protocol, operations=40)
@@ -44,7 +44,7 @@ def test_a_model_passes(protocol):
     assert verdict.events > 5 and not verdict.warnings
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize(
     ("protocol", "bug", "step"),
     [
@@ -59,6 +59,7 @@ def test_a_planted_bug_fails_at_its_step(protocol, bug, step):
     assert verdict.run.judgement.trace.fault.action == step, as_text(verdict)
 
 
+@pytest.mark.costly
 def test_a_commit_of_an_older_term_fails():
     """It needs a fault while an entry is under way."""
     verdict = run("raft", "commits entry of older term", seconds=2, seed=1, seeds=20, operations=40)

@@ -88,6 +88,7 @@ def test_all_faults_occur(protocol: str, least: dict[str, int]) -> None:
     assert 0 < taken["restart"] <= taken["crash"]
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_entries_are_truncated() -> None:
     truncated = 0
@@ -98,6 +99,7 @@ def test_entries_are_truncated() -> None:
     assert truncated
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_features_are_used_and_recorded() -> None:
     beyond = {"take_snapshot", "send_snapshot", "on InstallSnapshot", "change_membership"}

@@ -97,6 +97,7 @@ def test_an_interrupted_compiler_leaves_no_process(driver: Path, monkeypatch: py
     assert ends(started(driver))
 
 
+@pytest.mark.costly
 @pytest.mark.compiler
 @pytest.mark.slow
 def test_switching_to_optimised_code_does_not_change_the_result(
@@ -161,6 +162,7 @@ def test_background_compilation_falls_back_to_untuned_code(wrapper):
     assert build.load_cached(ANSWER).answer() == 42 and build.compiler_notes() == ()
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.compiler
 @pytest.mark.parametrize("rejected", ["-march=native", "nothing"])
 def test_the_search_is_compiled_once_and_at_the_same_time_as_the_first_program(wrapper, tmp_path, rejected):

@@ -28,6 +28,7 @@ instance only
 """
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.compiler
 @pytest.mark.parametrize(("last", "further"), [("{1}", []), pytest.param("archive", [{}], marks=pytest.mark.slow)])
 def test_short_lists_stay_short_until_one_is_full(

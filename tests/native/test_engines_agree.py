@@ -124,7 +124,7 @@ def test_examples_of_the_documentation(source: Source, name: str) -> None:
     agree(spec_of(source, read), name)
 
 
-@pytest.mark.costly(per_commit=3)
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     ("source", "name"),
     instances((read_source(path) for path in LITTLE if path.stem not in ENDLESS), quick=lambda number, _: number == 0)[

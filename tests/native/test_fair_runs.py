@@ -176,7 +176,7 @@ def agreed(
     return runs[0]
 
 
-@pytest.mark.costly(per_commit=2)
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("seed", range(50))
 @pytest.mark.slow
 def test_a_fair_run_is_found_exactly_if_there_is_one(seed: int, compiled: CompiledRuns | None) -> None:
@@ -241,7 +241,7 @@ def symmetric_wanted(random: Random, graph: FairGraph, states: Images) -> tuple[
     return first, RunPattern(begin.__contains__, during.__contains__, finally_.__contains__, wanted.excluded)
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(range(50), 12))
 @pytest.mark.compiler

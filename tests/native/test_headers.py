@@ -32,7 +32,7 @@ def model() -> str:
     return f"#pragma GCC system_header\n{text}"
 
 
-@pytest.mark.costly(per_commit=34)
+@pytest.mark.costly(per_commit=17)
 @pytest.mark.compiler
 @pytest.mark.parametrize(
     ("header", "with_model"),

@@ -92,6 +92,7 @@ def test_what_needs_the_missing_element_is_not_evaluated(step):
     assert codes(spec_with(step, "true")) == []
 
 
+@pytest.mark.costly(per_commit=5)
 @pytest.mark.slow
 @pytest.mark.parametrize("step", [*LOOPS, *ONLY_CUT])
 @pytest.mark.parametrize("first", ["true", "false"] if THOROUGH else ["false"])

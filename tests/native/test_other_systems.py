@@ -44,7 +44,7 @@ def program_with(file, monkeypatch):
     return f'{model}\n#include "{file}"\n'
 
 
-@pytest.mark.costly(per_commit=9)
+@pytest.mark.costly(per_commit=3)
 @pytest.mark.skipif(shutil.which("clang") is None, reason="clang is not installed")
 @pytest.mark.parametrize("file", sorted(PACKAGE.rglob("*.c")), ids=lambda file: file.name)
 def test_clang_compiles_each_kernel_without_warnings(file, tmp_path, monkeypatch):

@@ -54,6 +54,7 @@ def test_protection(condition, is_protected):
     assert GuardedDefinedness(Analysis(spec)).is_defined(spec.properties[0].clauses[0]) == is_protected
 
 
+@pytest.mark.costly(per_commit=4)
 @pytest.mark.slow
 @pytest.mark.parametrize("condition", [condition for condition, _ in CASES])
 def test_the_engines_agree(condition):

@@ -111,7 +111,7 @@ def without_memory(answer: dict[str, Any]) -> dict[str, Any]:
     return {key: value for key, value in answer.items() if key != "bytes"}
 
 
-@pytest.mark.costly(per_commit=4)
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("threads", [1, 2, 4])
 @pytest.mark.parametrize("slots", [1024, 1 << 20])
 @pytest.mark.parametrize("flags", [(), ("-DHASH_COMPACT",), (COMPRESSED,)])

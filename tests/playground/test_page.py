@@ -22,7 +22,12 @@ from tests.browsers import DESK, PHONE, Window, needs_chromium, start_chromium
 from tests.edits import replaced
 from tests.playground.test_answers import CHARGE
 
-pytestmark = [pytest.mark.slow, needs_chromium, pytest.mark.skipif(not shutil.which("npm"), reason="no npm")]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.costly,  # the page takes a minute to build and load
+    needs_chromium,
+    pytest.mark.skipif(not shutil.which("npm"), reason="no npm"),
+]
 
 PAXOS = (ROOT / "specs" / "paxos.spec").read_text(encoding="utf-8")
 WITHOUT_GUARD = re.sub(r" *require promised < m.ballot.*\n", "", PAXOS)
@@ -137,13 +142,11 @@ def page(offline: Visitor) -> Visitor:
     return offline
 
 
-@pytest.mark.costly
 def test_paxos_without_a_guard_violates_a_lemma(page: Visitor) -> None:
     page.open(WITHOUT_GUARD)
     assert page.result("#check").startswith("violated: PromiseMeansPromised after 4 steps")
 
 
-@pytest.mark.costly
 def test_paxos_without_a_guard_and_lemmas_violates_agreement(page: Visitor) -> None:
     page.open(without_lemmas(WITHOUT_GUARD))
     assert page.result("#check") == "violated: Agreement after 12 steps"
@@ -171,7 +174,6 @@ def test_the_page_opens_with_the_lock_and_a_laptop_shows_its_whole_run(page: Vis
         page.wait("location.hash === '#r1-4'")
 
 
-@pytest.mark.costly
 def test_paxos_is_proved(page: Visitor) -> None:
     page.follow("#example=paxos")
     assert page.result("#prove") == "proved for every size"
@@ -263,7 +265,6 @@ def test_a_dark_phone_shows_one_view_at_a_time_in_its_whole_width(page: Visitor)
     assert style(".cm-editor", "backgroundColor") == "rgb(29, 32, 37)"
 
 
-@pytest.mark.costly
 def test_a_large_instance_names_its_command_and_can_be_stopped(page: Visitor) -> None:
     large = replaced(PAXOS, ("Ballot = 2", "Ballot = 3"), ("Acceptor = 3", "Acceptor = 4"))
     page.open(replaced(large, ("states 3921", "states 2135473")))
@@ -276,7 +277,6 @@ def test_a_large_instance_names_its_command_and_can_be_stopped(page: Visitor) ->
     assert page.result("#check") == "violated: Small after 2 steps"
 
 
-@pytest.mark.costly
 def test_the_page_loads_again_without_the_network_and_keeps_to_the_memory_of_a_small_device(page: Visitor) -> None:
     small = {"source": "Object.defineProperty(navigator, 'deviceMemory', {value: 0.5})"}
     script = page.driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", small)

@@ -66,6 +66,7 @@ PROVE = ModuleTranslation.prove
 OPTIONS = ProofOptions(jobs=1, explore=0.0)
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("text", [FOLD, TURNS], ids=["refused", "undefined"])
 @pytest.mark.parametrize("command", ["prove", "infer"])

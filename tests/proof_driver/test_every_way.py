@@ -91,6 +91,7 @@ def summary(verdict):
     return Summary(verdict["assurance"], claim["status"], bool(verdict["size_limit"]))
 
 
+@pytest.mark.costly
 def test_each_way_gives_both_languages_the_same_proof(tmp_path, monkeypatch):
     monkeypatch.chdir(write_cases(tmp_path))
     assert run(["ci", "--no-cache", "--jobs", "1", "--json=ci.json"]) == 1

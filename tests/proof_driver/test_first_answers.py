@@ -122,6 +122,7 @@ def test_an_error_of_the_translation_is_still_reported(prove):
     assert code == 2 and "has no property of safety to prove" in json.loads(out)["diagnostics"][0]["message"]
 
 
+@pytest.mark.costly
 def test_the_answer_does_not_depend_on_the_hashes_of_python(tmp_path):
     command = [
         sys.executable,

@@ -129,6 +129,7 @@ def prove(directory, text):
     return prove_with_algorithm(ModuleTranslation(Request(written(directory, text))), OPTIONS)
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize("kind", KINDS)
 def test_a_constant_is_free_as_its_assumption_describes_it(kind, tmp_path):
     text, covered, _ = KINDS[kind]
@@ -351,6 +352,7 @@ def test_a_proof_that_needs_the_configured_signs_says_so(weaker, tmp_path):
     assert verdict.assurance is Assurance.PROVED and verdict.size_limit == r"it assumes Node \subseteq Nat \ {0}"
 
 
+@pytest.mark.costly
 @pytest.mark.compiler
 @pytest.mark.parametrize("first", range(0, 200 if THOROUGH else 10, 10))
 def test_no_search_with_other_constants_violates_what_is_proved_about_a_random_module(first, tmp_path):

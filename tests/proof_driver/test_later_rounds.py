@@ -70,6 +70,7 @@ def test_without_the_cache_no_work_is_reused(quorate, work):
     assert work.count("state") == 2 * states
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     "edit",
     [
@@ -103,6 +104,7 @@ def test_steps_from_the_cache_are_still_compared(quorate, work, tmp_path, monkey
     assert not work
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("seed", range(60 if THOROUGH else 6))
 def test_the_goals_of_a_random_module_are_the_same_from_the_cache(seed, tmp_path, work):
     def goals(cache):

@@ -190,6 +190,7 @@ def test_other_forms_are_refused_at_their_place(change, message, tmp_path):
     assert error.value.diagnostics[0].span.source.name.endswith("Main.tla")
 
 
+@pytest.mark.costly
 def test_infer_saves_a_ranking_that_prove_reads_back(quorate):
     assert "it has no ranking `TerminationRanking`" in quorate("prove Main.tla --jobs 1", ALGORITHM)[1]
     code, said = quorate("infer Main.tla --write --jobs 1")
@@ -200,6 +201,7 @@ def test_infer_saves_a_ranking_that_prove_reads_back(quorate):
     assert quorate("prove MainProved.tla --jobs 1", ALGORITHM.replace("fair process", "process"))[0] in (1, 4)
 
 
+@pytest.mark.costly
 def test_infer_saves_one_ranking_and_fails_for_a_property_that_it_cannot_take(quorate):
     text = re.sub("LiveRanking.*", r"Steps == \\A p \\in Proc : WF_vars(Start(p))", JOBS).replace(
         "Y Live", "Y Live Steps"
@@ -275,6 +277,7 @@ Live == <>(x = 0)
 """
 
 
+@pytest.mark.costly
 def test_a_search_that_is_cut_short_loses_no_ranking_and_is_not_cached(quorate, monkeypatch):
     def run_out_of_time(_):
         raise Stopped("time")

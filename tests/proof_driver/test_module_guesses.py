@@ -72,6 +72,7 @@ def without_search(monkeypatch):
     monkeypatch.setattr(module_guesses, "infer_with_algorithm", find_nothing)
 
 
+@pytest.mark.costly
 def test_the_used_guesses_are_saved_as_they_are_written(infer):
     code, out = infer("\ufeff" + ANSWER.replace("\n", "\r\n"), "--write", "--json")
     jsonschema.validate(document := json.loads(out), json.loads(SCHEMA.read_text()))
@@ -90,6 +91,7 @@ def test_the_guesses_can_be_a_module_that_names_definitions(infer):
     assert "Inv ==\n    /\\ Idle\n    /\\ Single\n" in out and "repair found" in out
 
 
+@pytest.mark.costly
 def test_the_search_goes_on_from_the_guesses(tmp_path):
     found = quorate.load(write_lease(tmp_path)).infer(jobs=1, guesses="One == \\A p, q \\in grants : p = q")
     assert found.proved and found.verdict.assurance is quorate.Assurance.INCONCLUSIVE
@@ -97,6 +99,7 @@ def test_the_search_goes_on_from_the_guesses(tmp_path):
     assert found.lemmas[0].text == "One == \\A p, q \\in grants : p = q"
 
 
+@pytest.mark.costly
 @pytest.mark.usefixtures("without_search")
 def test_without_a_proof_the_brief_report_has_all_for_the_next_round(infer):
     code, out = infer("/\\ epoch >= 0\n/\\ epoch < 1\n/\\ grnts = {}\n", "--json", "--brief")
@@ -114,6 +117,7 @@ def test_no_guess_proves_a_false_invariant(tmp_path, guesses):
     assert not found.proved and [each.name for each in found.verdict.violations] == ["Mutex"]
 
 
+@pytest.mark.costly
 def test_a_guess_that_holds_only_in_the_configuration_proves_nothing(tmp_path):
     text = replaced(LEASE, ("Small ==", "Low == epoch < 40\nSmall =="))
     path = write_lease(tmp_path, text, replaced(CONFIG, ("Mutex", "Low")))
@@ -132,6 +136,7 @@ def test_a_false_lemma_beside_the_guesses_is_still_violated(tmp_path):
     assert found.proved and [each.name for each in found.false_lemmas] == ["First"] and not found.guesses.unused
 
 
+@pytest.mark.costly
 def test_a_proved_module_gets_no_guess(tmp_path):
     module = quorate.load(write_lease(tmp_path)).with_lemmas("Idle", "Single")
     found = module.infer(jobs=1, guesses="epoch >= 0")

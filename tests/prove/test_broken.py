@@ -56,7 +56,7 @@ BROKEN_AT = {
 BROKEN = [path for path in MUTANTS if path.stem not in BROKEN_AT and is_proved(load_mutant(path).base)]
 
 
-@pytest.mark.costly(per_commit=6)
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("path", sample(3, by_spec(BROKEN)))
 def test_mutant_is_not_proved(path: Path) -> None:
     """Only the obligations that the mutation changes are tried. The others are proved for the original spec."""
@@ -66,6 +66,7 @@ def test_mutant_is_not_proved(path: Path) -> None:
     assert next(results, None) is not None, "it should have a counterexample to induction"
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("path", sample(11, by_spec(next(p for p in MUTANTS if p.stem == n) for n in BROKEN_AT)))
 def test_proof_of_a_mutant_fails_at_the_mutated_step(path: Path) -> None:
     only = (BROKEN_AT[path.stem],)

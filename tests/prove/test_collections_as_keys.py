@@ -23,6 +23,7 @@ invariant Once
 """
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("keys", "key"), [("Set[Node]", "{n}"), ("Seq[0..1, Node]", "[n]"), ("Map[Bool, Node]", "[b in Bool -> n]")]

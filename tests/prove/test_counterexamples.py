@@ -125,6 +125,7 @@ invariant Small
 """
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_shrinking_keeps_to_the_limit_of_the_solver(monkeypatch):
     limits, limited = set(), Grounder.limit_work

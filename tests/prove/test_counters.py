@@ -55,6 +55,7 @@ def solvers() -> Iterator[None]:
         yield
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "lemma"),

@@ -80,6 +80,7 @@ def test_prover_and_interpreter_agree_in_arbitrary_states(planned: ProofPlan) ->
     assert compared == {(fact.name, truth) for fact in planned.invariants for truth in (True, False)}
 
 
+@pytest.mark.costly(per_commit=1)
 def test_prover_and_interpreter_agree_after_steps(planned: ProofPlan) -> None:
     check = FiniteCheck(uniform_scope(planned, 2), 10.0)
     compared = 0

@@ -49,6 +49,7 @@ def test_a_missing_lemma_gets_a_counterexample_and_no_false_remark(form):
     assert not any("not enabled" in note or "needs" in note for note in found.notes)
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.compiler
 @pytest.mark.parametrize("form", FORMS)

@@ -28,6 +28,7 @@ instance i
 FIELDS = [("Bool", "true"), ("Bool", "false"), ("T?", "none"), ("T?", "zero"), ("Kind", "marked(true)")]
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("field", FIELDS, ids=str)
 def test_a_true_claim_about_the_maximum_is_proved(field: tuple[str, str]) -> None:
     text = TEXT.format(*field, "max")

@@ -28,7 +28,7 @@ def lengths(verdict: Verdict) -> dict[str, int]:
     return {p.name: len(p.trace.steps) for p in verdict.properties if p.status in found and p.trace is not None}
 
 
-@pytest.mark.costly(per_commit=2)
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("path", BOUNDED, ids=lambda path: path.stem)
 @pytest.mark.slow
 def test_bounded_check_and_exploration_find_the_same_shortest_violation(path: Path) -> None:
@@ -70,6 +70,7 @@ instance one
     assert [p.kind for p in found.properties if p.status is Status.VIOLATED] == ["undefined"]
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("name", one_in(2, PROVED))
 def test_property_proved_for_every_size_is_inductive_on_an_instance(name: str) -> None:
     declared = load(SPECS / name).spec
@@ -115,6 +116,7 @@ def test_induction_reports_violation_in_the_base_case() -> None:
     assert found.properties[0].trace is not None and len(found.properties[0].trace.steps) == 1
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize("path", one_in(4, BOUNDED), ids=lambda path: path.stem)
 def test_mutant_is_not_inductive(path: Path) -> None:
     mutant = load_source(load_mutant(path).source).spec

@@ -205,13 +205,13 @@ DESIGNS = {
 }
 
 
-@pytest.mark.costly(per_commit=2)
+@pytest.mark.costly
 @pytest.mark.parametrize("name", DESIGNS)
 def test_a_design_is_proved(name):
     assert verdict(DESIGNS[name][0]).assurance is Assurance.PROVED
 
 
-@pytest.mark.costly(per_commit=6)
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("name", DESIGNS)
 def test_no_encoding_proves_its_mutant(name):
     """A proof would stop at the counterexample of a finite scope, so the solver gets the facts directly."""

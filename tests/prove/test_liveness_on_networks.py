@@ -230,6 +230,7 @@ def test_one_file_is_checked_and_proved(text: str) -> None:
     assert verdict(text).assurance is Assurance.PROVED
 
 
+@pytest.mark.costly(per_commit=5)
 @pytest.mark.slow
 @pytest.mark.parametrize("text", BROKEN.values(), ids=BROKEN)
 def test_a_broken_twin_is_not_proved(text: str) -> None:

@@ -127,6 +127,7 @@ proof Arrives
 """
 
 
+@pytest.mark.costly(per_commit=3)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("fairness", "is_proved"),
@@ -181,7 +182,7 @@ def test_obligations_for_the_solver_grow_linearly_with_the_labels() -> None:
     assert most - more == more - few
 
 
-@pytest.mark.costly(per_commit=2)
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "step",

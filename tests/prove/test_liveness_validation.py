@@ -163,6 +163,7 @@ FAULTS = {
 }
 
 
+@pytest.mark.costly(per_commit=7)
 @pytest.mark.parametrize(("text", "fault"), FAULTS.values(), ids=FAULTS)
 @pytest.mark.slow
 def test_a_planted_fault_is_noticed(text, fault, monkeypatch) -> None:

@@ -121,7 +121,7 @@ def test_the_advised_assumption_about_a_constant_completes_the_proof(lines, assu
     assert verdict(f"{text}{line}\n").assurance is Assurance.PROVED
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize(
     "lines",
     [

@@ -210,6 +210,7 @@ def test_the_export_has_the_same_turns() -> None:
     assert "slow_step_1_waits" in goal and "other_steps_end" in goal
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize("seed", [*range(6), 26, 120])  # the last two depend on the turns
 def test_random_slow_steps_agree_with_the_definition(seed: int) -> None:
     text = Generator(seed).slow_spec(claims=4, choices=2 * (seed % 4 == 3))

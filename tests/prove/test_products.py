@@ -60,6 +60,7 @@ def test_a_ring_buffer_is_proved(text):
     assert verdict(text).assurance is Assurance.PROVED
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("text", [RING, BY_SEARCH], ids=["remainder", "greatest multiple"])
 @pytest.mark.parametrize("edit", [("taken < slots", "taken <= slots"), ("slot(written)", "slot(written + 1)")])

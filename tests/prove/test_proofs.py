@@ -52,7 +52,7 @@ QUESTIONS = 500
 """The most solver requests for one lemma. Most lemmas need fewer than 100, each of a few hundredths of a second."""
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "seed"),

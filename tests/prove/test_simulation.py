@@ -169,6 +169,7 @@ def test_proof_of_an_instance_is_refused_too():
         prove_instance(read := spec_with_proof_network(spec(planted.spec)), read.instances[0], 1, 5.0)
 
 
+@pytest.mark.costly(per_commit=4)
 @pytest.mark.parametrize("seed", seeds(range(5), 1))
 @pytest.mark.parametrize("name", FAULTS)
 def test_planted_fault_is_an_alarm(name, seed):
@@ -189,6 +190,7 @@ def test_exact_network_is_not_compared_with_itself():
     simulation.assert_not_called()
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_gallery_and_each_kind_of_network_cause_no_alarm():
     little = sorted((Path(__file__).parents[1] / "native" / "little").glob("*.spec"))

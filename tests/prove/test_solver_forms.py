@@ -128,6 +128,7 @@ invariant Fenced
 """
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     ("text", "old", "new"),
     [(TRUNCATE, "min i in {", "max i in {"), (EPOCHS, "    require sure == {}\n", "")],

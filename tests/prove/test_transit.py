@@ -59,6 +59,7 @@ MUTANTS = [
 """A case, the step that breaks its proof, and the edits."""
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.slow
 @pytest.mark.parametrize(("case", "step", "edits"), MUTANTS)
 def test_a_mutant_has_a_counterexample_to_induction(case, step, edits):

@@ -50,6 +50,7 @@ def test_false_proof_is_refused_if_its_repair_is_reverted(name):
             verdict(fault.spec)
 
 
+@pytest.mark.costly(per_commit=8)
 @pytest.mark.parametrize("seed", seeds(range(3), 1))
 @pytest.mark.parametrize("name", FORMULAS)
 @pytest.mark.slow
@@ -58,6 +59,7 @@ def test_planted_fault_is_an_alarm(name, seed):
         validate_plan(build_full_plan(spec(FORMULAS[name].spec)), seed)
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", TEXT)
 def test_planted_fault_in_the_solvers_text_is_an_alarm(name):
@@ -199,7 +201,7 @@ PROOFS = [path for path in PROTOCOLS if "\nlemma " in path.read_text(encoding="u
 USUAL = ("paxos", "fast_paxos", "sharded_store", "ring_election", "multi_paxos_log")
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("path", [p for p in PROOFS if THOROUGH or p.stem in USUAL], ids=lambda path: path.stem)
 def test_gallery_is_validated_at_length(path):
@@ -228,6 +230,7 @@ def test_work_is_limited_however_costly_a_formula_is():
     assert found.abandoned and calls < 1_000_000
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_result_depends_only_on_the_seed():
     program = (

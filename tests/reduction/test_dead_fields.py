@@ -123,6 +123,7 @@ def test_the_sample_of_the_declared_instance_notices_a_wrong_reset(monkeypatch: 
         quorate.loads(replaced(SPEC, *edits)).check(engine="reduced", threads=1)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.compiler
 def test_random_protocols_with_certificates_agree() -> None:

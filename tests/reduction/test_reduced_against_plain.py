@@ -39,7 +39,7 @@ pytestmark = [
 NUMBERS = sorted({fault.number for fault in REDUCTION_FAULTS.values() if fault.kind == "protocols"})
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize("number", range(40) if THOROUGH else NUMBERS)
 def test_random_protocols_agree(number: int) -> None:
     campaign = Campaign(0)
@@ -47,6 +47,7 @@ def test_random_protocols_agree(number: int) -> None:
     assert campaign.checked["reductions_agree"] > campaign.unsupported["reductions_agree"]
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("number", range(40 if THOROUGH else 2))
 def test_random_aggregates_agree(number: int) -> None:
     campaign = Campaign(0)
@@ -78,7 +79,7 @@ WITHOUT = {
 }
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize("reduction", WITHOUT)
 def test_random_guards_exercise_each_reduction(reduction: str) -> None:
     def saves_states(number: int) -> bool:
@@ -90,7 +91,7 @@ def test_random_guards_exercise_each_reduction(reduction: str) -> None:
     assert any(map(saves_states, range(40)))
 
 
-@pytest.mark.costly(per_commit=4)
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("name", REDUCTION_FAULTS)
 def test_a_planted_fault_is_found(name: str) -> None:
     fault = REDUCTION_FAULTS[name]
@@ -136,6 +137,7 @@ BEYOND = {"raft_pysyncobj_sends_entries_without_leading", "zab_election_keeps_ol
 SOME_MUTANTS = {"paxos_ignores_votes", "sharded_store_accepts_duplicates", "zab_delivers_on_propose"}
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("path", few(list(MUTANTS), SOME_MUTANTS))
 def test_a_mutant_is_caught(path: Path) -> None:
     spec = load_source(load_mutant(path).source).spec

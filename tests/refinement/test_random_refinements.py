@@ -27,7 +27,7 @@ def finds(check: str, specs: int) -> bool:
         return any(campaign.compare(number) for number in range(specs))
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize(("check", "specs"), [("refinements_agree", 40), ("refinements_are_properties", 6)])
 def test_random_refinements_agree(check: str, specs: int) -> None:

@@ -44,6 +44,7 @@ ADVICE = "the proof needs a lemma about the messages in transit"
 AGAIN = "Part(n: 1) from Writer to Reader arrives again"
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     ("edits", "said"),
     [

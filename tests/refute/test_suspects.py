@@ -200,7 +200,7 @@ CORRECT = UNEXPECTED + "    check Bounded\n"
 SAMPLED = 'hunt = 2\nassurance = "sampled"'
 
 
-@pytest.mark.costly(per_commit=2)
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "settings", "code", "said"),
@@ -219,6 +219,7 @@ def test_ci_hunts_in_an_instance_that_should_be_correct(command, tmp_path, text,
     assert found == code and said in out and "holds" not in out and "\nproved" not in out
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_pytest_skips_what_a_sample_does_not_decide(tmp_path):
     (tmp_path / "safe.spec").write_text(CORRECT + "    expect states 5\n")

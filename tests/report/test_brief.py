@@ -64,6 +64,7 @@ def result_of(quorate, line):
     return result
 
 
+@pytest.mark.costly(per_commit=5)
 @pytest.mark.parametrize(
     "line",
     [

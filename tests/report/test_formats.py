@@ -122,6 +122,7 @@ def test_all_outcomes_are_different_in_every_format() -> None:
         )
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @settings(max_examples=30)
 @given(st.lists(st.sampled_from(ALL), max_size=6))

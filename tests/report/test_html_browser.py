@@ -59,7 +59,7 @@ def changed_cells(reader: Reader) -> list[str]:
     return cells
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize(("policy", "complaint"), [("'unsafe-inline'", "missing is not defined"), ("'none'", "Policy")])
 def test_the_tests_notice_a_failed_or_blocked_script(
     browser: Browser, tmp_path: Path, policy: str, complaint: str
@@ -72,7 +72,7 @@ def test_the_tests_notice_a_failed_or_blocked_script(
     assert reader.complaints() == []
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 def test_keys_select_steps(browser: Browser, raft: Path) -> None:
     from selenium.webdriver.common.keys import Keys
 
@@ -96,7 +96,7 @@ def test_keys_select_steps(browser: Browser, raft: Path) -> None:
     assert reader.complaints() == []
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 def test_clicks_and_links_select_a_step(browser: Browser, raft: Path) -> None:
     reader = Reader(browser, raft)
     reader.click("#r1-3 .event")
@@ -128,6 +128,7 @@ def test_the_first_screen_of_a_long_run_has_its_story_and_30_steps(browser: Brow
     assert reader.complaints() == []
 
 
+@pytest.mark.costly(per_commit=1)
 def test_another_run_can_be_selected(browser: Browser, raft: Path) -> None:
     from selenium.webdriver.support.ui import Select
 
@@ -139,6 +140,7 @@ def test_another_run_can_be_selected(browser: Browser, raft: Path) -> None:
     reader.wait_for_address("#r2-8")
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(("fragment", "missing"), [("#r9-1", "no run 9"), ("#r1-7", "no step 7")])
 def test_an_address_of_another_page_is_reported(browser: Browser, raft: Path, fragment: str, missing: str) -> None:
     reader = Reader(browser, raft.as_uri() + fragment)
@@ -164,6 +166,7 @@ instance five
 """
 
 
+@pytest.mark.costly(per_commit=1)
 def test_the_names_of_lanes_and_the_state_stay_in_view(browser: Browser, tmp_path: Path) -> None:
     (spec := tmp_path / "five.spec").write_text(FIVE)
     page = tmp_path / "five.html"
@@ -177,6 +180,7 @@ def test_the_names_of_lanes_and_the_state_stay_in_view(browser: Browser, tmp_pat
     assert reader.step == "0 / 20" and 0 <= reader.box(".panel")["top"] < PHONE[1] / 2
 
 
+@pytest.mark.costly(per_commit=1)
 def test_variables_can_be_hidden_and_searched(browser: Browser, raft: Path) -> None:
     from selenium.webdriver.common.keys import Keys
 
@@ -198,7 +202,7 @@ def test_variables_can_be_hidden_and_searched(browser: Browser, raft: Path) -> N
     assert "votes" in reader.text("#r1 table.state")
 
 
-@pytest.mark.costly(per_commit=2)
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("theme", ["light", "dark"])
 @pytest.mark.parametrize("size", [DESK, PHONE], ids=["desk", "phone"])
 def test_the_page_is_not_wider_than_the_window(browser: Browser, raft: Path, size: tuple[int, int], theme: str) -> None:
@@ -209,6 +213,7 @@ def test_the_page_is_not_wider_than_the_window(browser: Browser, raft: Path, siz
     assert reader.complaints() == []
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("size", [DESK, PHONE], ids=["desk", "phone"])
 def test_the_headings_of_lanes_do_not_overlap(browser: Browser, tmp_path: Path, size: tuple[int, int]) -> None:
     spec, page = tmp_path / "long.spec", tmp_path / "long.html"
@@ -268,6 +273,7 @@ BROKEN_ENTRIES = """(() => {
 })()"""
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("size", [DESK, PHONE], ids=["desk", "phone"])
 def test_no_text_is_cut_off_and_logs_wrap_between_entries(
     browser: Browser, tmp_path: Path, size: tuple[int, int]
@@ -313,6 +319,7 @@ def starvation(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return target
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("size", [DESK, PHONE], ids=["desk", "phone"])
 def test_an_arrow_leads_from_the_end_of_a_loop_to_its_beginning(
     browser: Browser, starvation: Path, size: tuple[int, int]
@@ -331,6 +338,7 @@ def test_an_arrow_leads_from_the_end_of_a_loop_to_its_beginning(
     assert reader.ask("document.documentElement.scrollWidth") <= size[0]
 
 
+@pytest.mark.costly(per_commit=1)
 def test_the_printed_page_has_the_run_and_no_buttons(browser: Browser, raft: Path, tmp_path: Path) -> None:
     import base64
 
@@ -350,6 +358,7 @@ def graph(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return target
 
 
+@pytest.mark.costly(per_commit=1)
 def test_the_state_graph_can_be_walked(browser: Browser, graph: Path) -> None:
     reader = Reader(browser, graph)
     assert reader.text("#which") == "State 0"
@@ -363,6 +372,7 @@ def test_the_state_graph_can_be_walked(browser: Browser, graph: Path) -> None:
     assert reader.complaints() == []
 
 
+@pytest.mark.costly(per_commit=1)
 def test_the_graph_can_be_searched_moved_and_filtered(browser: Browser, graph: Path) -> None:
     from selenium.webdriver.common.keys import Keys
 
@@ -384,6 +394,7 @@ def test_the_graph_can_be_searched_moved_and_filtered(browser: Browser, graph: P
     assert reader.count(".arc.off") == reader.count(".arc[data-action='2']") > 0
 
 
+@pytest.mark.costly(per_commit=1)
 def test_the_graph_finds_the_fields_of_nodes(browser: Browser, tmp_path: Path) -> None:
     (spec := tmp_path / "two.spec").write_text(
         replaced(FIVE, ("Server = 5", "Server = 2"), ("0..4", "0..10"), ("require term < 4", "require term < 10"))
@@ -490,7 +501,7 @@ SEARCHES = {
 }  # fmt: skip
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize("name", ["modes.spec", "service.spec", pytest.param("Desk.tla", marks=pytest.mark.compiler)])
 def test_a_search_of_the_graph_has_the_right_count_or_is_not_understood(
     browser: Browser, tmp_path: Path, name: str

@@ -231,6 +231,7 @@ def test_invalid_documents_are_refused_with_a_message(data: Any, sentence: str) 
         read_document(data)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @given(st.data())
 def test_damaged_documents_never_cause_a_crash(data: st.DataObject) -> None:

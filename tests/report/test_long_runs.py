@@ -89,6 +89,7 @@ def values(formula):
     return {each.text: each.since for each in explain_run(result.trace, result.clauses).values}
 
 
+@pytest.mark.costly(per_commit=6)
 @pytest.mark.parametrize(
     ("formula", "expected"),
     [

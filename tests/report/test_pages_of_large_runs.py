@@ -48,7 +48,7 @@ Next == \E n \in 1..2 : Hand(n)
 Inv == hops[1] < 2"""
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize("first", ['[type |-> "baton"]', '[type |-> "baton", seen |-> {}]', "7"])
 def test_a_queue_that_begins_with_a_message_has_arrows(open_page, first):
     found = arrows(open_page(module(RELAY.replace("FIRST", first))))
@@ -65,6 +65,7 @@ Inv == mode["c"] = "new"
 """
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(("action", "count"), [("Tally", 2), ("Restart", 0)])
 def test_a_step_that_takes_several_messages_has_an_arrow_for_each(open_page, action, count):
     found = arrows(open_page(module(TALLY.replace("Tally", action))))
@@ -94,7 +95,7 @@ instance one
 """
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 def test_the_rounds_of_a_long_run_are_one_row(open_page):
     page = open_page({"leak.spec": LEAK})
     assert texts(page, ".steps .number") == ["0", "1", "2999", "3000"] and page.text("#count") == "3000 / 3000"
@@ -154,6 +155,7 @@ instance one
 """
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("size", [DESK, PHONE], ids=["desk", "phone"])
 def test_the_lane_of_a_component_has_its_name_once(open_page, size):
     page = open_page({"user.spec": USER, "key_store.spec": STORE}, size=size, fragment="#r1-1")
@@ -166,6 +168,7 @@ def test_the_lane_of_a_component_has_its_name_once(open_page, size):
     assert boxes[0]["bottom"] <= boxes[-1]["top"]
 
 
+@pytest.mark.costly(per_commit=1)
 def test_down_scrolls_after_a_click_on_a_result(open_page):
     files = {"leak.spec": LEAK.replace("3000", "3"), "store.spec": f"{STORE}invariant True\n    true\ninstance one\n"}
     page = open_page(files, "ci")
@@ -174,6 +177,7 @@ def test_down_scrolls_after_a_click_on_a_result(open_page):
     assert page.ask("location.hash").startswith("#s") and texts(page, ".here .number") == ["3"]
 
 
+@pytest.mark.costly(per_commit=1)
 def test_the_impossible_step_of_a_scenario_follows_its_run(open_page):
     text = replaced(STORE, ("        is_full :=", "        require not is_full\n        is_full :="))
     page = open_page(

@@ -49,6 +49,7 @@ def test_a_failed_proof_names_each_failure_once() -> None:
     assert "j0 not in started" in text
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("terminal", ["", "terminal Over\n    lit\n"])
 def test_a_proof_says_that_it_does_not_cover_a_terminal(terminal: str) -> None:
     text = "spec S\nstate lit: Bool = true\naction go\n    lit := true\ninvariant Lit\n    lit\n"

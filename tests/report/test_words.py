@@ -151,6 +151,7 @@ def files(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
         Path(name).write_text(text)
 
 
+@pytest.mark.costly(per_commit=11)
 @pytest.mark.usefixtures("files")
 @pytest.mark.parametrize(
     "command", [*RUNS, *(pytest.param(c, marks=[pytest.mark.compiler, pytest.mark.slow]) for c in COMPILED_RUNS)]

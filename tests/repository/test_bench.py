@@ -27,7 +27,7 @@ def test_the_tools_agree_on_the_states_of_a_liveness_case(tool: str, tmp_path: P
             assert next(start(tmp_path)).states == case.states
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("name", proofs.MYPYVY_EXAMPLES)
 def test_the_specs_for_the_comparison_with_mypyvy_are_proved(name: str, tmp_path: Path) -> None:

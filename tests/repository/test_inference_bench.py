@@ -46,6 +46,7 @@ def test_an_edit_inherits_a_proof_and_adds_no_lemma(case: Case) -> None:
     assert lemmas(loaded(case)) and "\nlemma " not in case.text
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("name", RAFT_PARTS)
 def test_a_part_of_raft_has_only_its_properties(name: str) -> None:
     spec = loaded(raft_part(name))

@@ -83,6 +83,7 @@ def test_named_tests_run_even_if_they_are_costly(project: Path) -> None:
     assert passed(project, *names) == names
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     "text",
     [

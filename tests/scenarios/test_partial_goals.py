@@ -92,6 +92,7 @@ def test_no_goal_is_claimed_or_called_unreachable_if_its_formula_is_undefined():
     assert "condition look: only `x < 2` is false" in map(str, found.missed_goals) and not found.exhausted
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize(
     "body",
     [

@@ -183,6 +183,7 @@ NEEDS_RETRIES = {
 }
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize("form", NEEDS_RETRIES)
 def test_a_correct_design_may_need_the_excluded_step_for_a_while(form, engine):
     text = replaced(RETRY, *NEEDS_RETRIES[form])

@@ -59,6 +59,7 @@ DUELS = {
 }
 
 
+@pytest.mark.costly(per_commit=4)
 @pytest.mark.parametrize("text", DUELS.values(), ids=DUELS)
 def test_a_duel_repeats_forever(text: str) -> None:
     verdict = verdict_of(text)
@@ -318,6 +319,7 @@ instance i
 """
 
 
+@pytest.mark.costly
 def test_a_finer_search_does_not_replace_the_run_of_a_lead() -> None:
     found = result(verdict_of(BY_A_LEAD, EVALUATOR), "L")
     assert found.status is Status.VIOLATED and len(found.trace.steps) == 12

@@ -89,6 +89,7 @@ def test_a_lead_that_must_reach_the_goal_is_not_reported(text: str) -> None:
     assert found.status is not Status.VIOLATED and found.trace is None
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_the_run_does_not_depend_on_the_threads() -> None:
     text = replaced(DISKS, ("Term = 4", "Term = 20"))

@@ -210,7 +210,7 @@ def answers(found: LivenessResults) -> list[object]:
     return [*zip(names, traces, strict=True), found.vacuous]
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize("seed", range(20))
 @pytest.mark.slow
 def test_compiled_code_agrees_with_the_reference(seed: int) -> None:
@@ -290,6 +290,7 @@ instance live
 """
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("engine_name", ["interpreter", "plain"])
 def test_locks_are_free_from_starvation(engine_name: Literal["interpreter", "plain"]) -> None:

@@ -65,6 +65,7 @@ def test_assumptions_that_need_endless_crashes_get_them_unless_there_are_none(li
     assert result(verdict_of(replaced(FENCING, ("<= 1", f"<= {limit}"))), "Opens").status is status
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(("guard", "holds"), [(">= 20", True), ("== 20", False)])
 def test_a_loop_is_refuted_only_if_a_size_enables_the_goal_for_good(guard, holds):
     found = result(verdict_of(replaced(BATCH, (">= 20", guard))), "Flushes")

@@ -60,6 +60,7 @@ def answer(text: str) -> tuple[Status, bool, int]:
     return found.properties[0].status, found.properties[0].only_within_bounds, found.states
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize(
     ("text", "network", "busy", "status"),
     [

@@ -802,6 +802,7 @@ def random_counting(chance):
     return f"{text}liveness L\n    eventually {goal}\ninstance i\n    N <= 6\n", is_reached
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_random_arithmetic_is_violated_only_if_its_run_misses_the_goal():
     answers = []

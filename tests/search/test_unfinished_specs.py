@@ -102,6 +102,7 @@ def test_a_loop_in_the_first_levels_ends_a_long_search():
     assert (verdict.assurance, verdict.cut, result(verdict, "Ends").status) == (Assurance.VIOLATED, "", Status.VIOLATED)
 
 
+@pytest.mark.costly
 @pytest.mark.compiler
 def test_the_tests_find_only_violations_that_the_whole_graph_has():
     early = 0

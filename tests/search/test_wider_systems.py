@@ -57,6 +57,7 @@ def test_random_specs_get_the_same_answer_in_each_way(first):
     assert answers[ALL] and answers[VIOLATED]
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_random_specs_with_tokens_get_the_same_answer_in_each_way():
     answers = Counter(compared(seed, token_text, more=3) for seed in range(100 if THOROUGH else 3))

@@ -47,6 +47,7 @@ def start(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> It
         child.pipe.close()
 
 
+@pytest.mark.costly(per_commit=4)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "answer"),

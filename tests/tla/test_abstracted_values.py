@@ -124,6 +124,7 @@ PROVED = {
 }
 
 
+@pytest.mark.costly(per_commit=4)
 @pytest.mark.parametrize("name", PROVED)
 def test_a_module_is_proved_and_its_mutant_is_not(name, tmp_path):
     text, mistake = PROVED[name]

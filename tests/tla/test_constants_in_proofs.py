@@ -45,6 +45,7 @@ def searched(directory, text, **request):
     return prove_by_search(ModuleTranslation(Request(written(directory, text), **request)), OPTIONS)
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("command", ["infer Main.tla", "prove Main.tla", "ci"])
 def test_a_search_proves_a_module_without_constants_but_not_its_mutant(command, tmp_path, monkeypatch, capfd):
     monkeypatch.chdir(tmp_path)
@@ -108,6 +109,7 @@ def test_a_search_names_what_it_does_not_prove(tmp_path):
     assert searched(tmp_path, DIAL, lemmas=["x > 0"]) is None
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     ("text", "assumed", "mistake"),
     [
@@ -187,6 +189,7 @@ def test_only_numbers_of_nonlinear_terms_are_fixed(step, fixed, tmp_path):
     assert [each.formula for each in propose_fixed_factors(proof.runs)] == fixed
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     ("assumptions", "section", "is_one_instance"),
     [

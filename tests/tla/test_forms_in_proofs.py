@@ -14,6 +14,7 @@ def translated(directory, text, **request):
     return ModuleTranslation(Request(written(directory, text), **request)).spec
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("first", range(0, 1000 if THOROUGH else 50, 50))
 def test_a_random_recursion_has_the_value_that_the_module_gives_it(first, tmp_path):
@@ -23,6 +24,7 @@ def test_a_random_recursion_has_the_value_that_the_module_gives_it(first, tmp_pa
     assert 0 < sum(bool(proof.runs.translation.abstracted) for proof in proofs) < 40
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("first", range(0, 200 if THOROUGH else 10, 10))
 def test_a_random_update_has_the_value_that_the_module_gives_it(first, tmp_path):

@@ -233,6 +233,7 @@ def test_a_search_shows_that_an_unchanged_disables_a_branch(action, tmp_path: Pa
     assert "no state of this configuration satisfies both" in output_of(capsys)
 
 
+@pytest.mark.costly(per_commit=5)
 @pytest.mark.parametrize("action", NOT_DISABLED_BY_IT)
 def test_a_filter_or_an_otherwise_idle_action_keeps_its_warning(action, tmp_path: Path, capsys):
     assert run(["check", written(tmp_path, f"{STEPS}Act == {action}\nNext == Free \\/ Act\n")]) == 0

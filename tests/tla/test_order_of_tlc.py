@@ -100,6 +100,7 @@ def known_picks(directory, seed):
     return path, {number: pick for number, pick in enumerate(state["picks"]) if number not in warned}, state["picks"]
 
 
+@pytest.mark.costly
 @pytest.mark.compiler
 @pytest.mark.slow
 def test_both_evaluators_agree_on_random_ties(tmp_path):
@@ -113,6 +114,7 @@ def picks_of_tlc(output):
     return json.loads(found[1].replace("<<", "[").replace(">>", "]"))
 
 
+@pytest.mark.costly(per_commit=7)
 @pytest.mark.compiler
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(FIRST_SEED, FIRST_SEED + 30))

@@ -39,6 +39,7 @@ def random_value(chance, depth):
     return chance.choice(forms).format(a=random_value(chance, depth - 1), b=random_value(chance, 0), d=depth)
 
 
+@pytest.mark.costly(per_commit=4)
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(12))
 def test_random_values(seed, tmp_path):

@@ -61,7 +61,7 @@ def test_a_module_is_proved(name, tmp_path):
     assert any(each == name for each, _, _ in MUTANTS)
 
 
-@pytest.mark.costly(per_commit=6)
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize(("name", "old", "new"), MUTANTS)
 def test_its_mutant_is_not(name, old, new, tmp_path):
     assert MODELS[name].text.index(old) < MODELS[name].text.index("!!")
@@ -70,6 +70,7 @@ def test_its_mutant_is_not(name, old, new, tmp_path):
     assert any(each.status is not Status.HOLDS for each in found.properties)
 
 
+@pytest.mark.costly
 @pytest.mark.compiler
 @pytest.mark.parametrize("first", range(0, 400 if THOROUGH else 20, 20))
 def test_no_search_violates_what_is_proved_about_a_random_module(first, tmp_path):

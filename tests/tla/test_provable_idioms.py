@@ -101,6 +101,7 @@ Served == \A c \in Client : pc[c] = "calling" => pc[3] # "done"
 """
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.compiler
 def test_lemmas_about_processes_of_two_kinds_are_found(tmp_path):
@@ -145,6 +146,7 @@ NoneLost == loads = {} => \A p \in Parcel : \E d \in Depot : p \in stock[d]
 """
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.compiler
 def test_a_lemma_says_that_a_set_has_some_record_about_an_element(tmp_path):

@@ -73,6 +73,7 @@ def quorate(tmp_path, monkeypatch, capfd):
     return command
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     ("text", "assumed", "mistake"),
     [
@@ -146,6 +147,7 @@ def test_prove_and_ci_use_a_saved_proof_until_the_module_is_wrong(settings, quor
     assert quorate("ci")[0] != 0 and quorate("prove MainProved.tla")[0] != 0
 
 
+@pytest.mark.costly
 def test_a_saved_proof_keeps_the_options_and_leaves_out_liveness(quorate, capfd):
     text = replaced(LOCK, ("INVARIANT Inv", "INVARIANTS Inv Free PROPERTY Live")) + "\nFree == free\nLive == <>~free"
     Path(written(Path.cwd(), text)).with_suffix(".cfg").rename("two-nodes.cfg")
@@ -184,6 +186,7 @@ def _settings(*lines):
     Path("quorate.toml").write_text("\n".join(["[[module]]", 'path = "Main.tla"', *lines]))
 
 
+@pytest.mark.costly
 def test_reports_for_tools_name_the_assumptions_and_what_is_not_covered(quorate):
     _, said = quorate("infer Main.tla --json --brief", SEATS)
     assert '"written": false, "assumptions": ["Capacity >= 0"]' in said
@@ -241,6 +244,7 @@ def test_a_saved_proof_cannot_leave_out_what_the_settings_want_proved(quorate):
     assert quorate("ci")[0] != 0
 
 
+@pytest.mark.costly
 def test_an_unedited_proof_is_replaced(quorate):
     assert quorate("infer Main.tla --write", f"{SEATS} Paid\nPaid == paid >= 0")[0] == 0
     assert quorate("infer Main.tla --write", SEATS)[0] == 0
@@ -260,6 +264,7 @@ def test_an_edited_proof_keeps_each_byte(quorate):
     assert saved.read_bytes() == expected.replace(b"====\r\nnotes", b"ASSUME Price >= 0\r\n\r\n====\r\nnotes")
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(("faulty", "is_configured"), [("{b}", False), ("{a}", True)])
 def test_prove_blames_the_protocol_only_for_the_configured_model_values(faulty, is_configured, quorate):
     text = r"""CONSTANTS Node, Faulty, Leader
@@ -287,6 +292,7 @@ def test_only_a_saved_proof_is_replaced(quorate):
     assert code == 2 and "it is not a saved proof" in said and Path("MainProved.tla").read_text() == "mine"
 
 
+@pytest.mark.costly
 def test_a_proof_that_fails_in_its_own_module_is_not_saved(quorate):
     code, said = quorate("infer Main.tla --write", replaced(SEATS, ("Inv ==", "LOCAL Inv ==")))
     assert code == 2 and "is not written, because its proof fails" in said and not Path("MainProved.tla").exists()

@@ -202,6 +202,7 @@ def value_with(path, setting, formula):
     return None
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("first", range(0, 200 if THOROUGH else 8, 4))
 def test_no_configuration_within_the_limits_violates_what_is_proved_about_a_random_module(first, tmp_path):
     options, excluded = ProofOptions(jobs=1, explore=0.0, cache=False).without_explanations(), 0

@@ -109,6 +109,7 @@ def test_both_engines_report_a_value_that_does_not_exist(value: str, code: str) 
     assert interpreted == compiled
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_engines_agree_on_random_choices() -> None:
     campaign = Campaign(0, ["compiled_code_agrees", "export_agrees", "meanings_agree", "bounded_runs_agree"])

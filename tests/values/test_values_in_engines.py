@@ -26,6 +26,7 @@ def case(name: str) -> Case:
     return Case((Path(__file__).parent / f"{name}.spec").read_text(encoding="utf-8"))
 
 
+@pytest.mark.costly(per_commit=3)
 @each_spec
 def test_the_interpreter_finds_the_stated_values(name: str) -> None:
     verdict = check(case(name).spec, case(name).decl, Options(), engine=interpreter_up_to(1000))

@@ -219,7 +219,7 @@ def searched(text: str, reductions=Reductions.ALL, progress=None, *, stop=False,
     return search(question, split(question), options, progress, reductions=reductions, census=True)
 
 
-@pytest.mark.costly(per_commit=6)
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("reductions", ALONE, ids=lambda each: each.name)
 @pytest.mark.parametrize(
     "name", [pytest.param(name, marks=pytest.mark.slow if name in ("election", "wide") else ()) for name in SPECS]
@@ -306,6 +306,7 @@ def test_too_many_nodes_are_refused():
         searched(replaced(UNDEFINED, ("Node = 3", "Node = 64")))
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_large_sort_is_permuted_in_part():
     question = problem_of(replaced(NEVER_IDLE, ("Node = 3", "Node = 12"), ("< 3", "< 1")))

@@ -9,6 +9,7 @@ from tests.tla.importing import direct_verdict_of, result_of, written
 pytestmark = pytest.mark.compiler
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("has_view", [False, True])
 @pytest.mark.parametrize("position", [0, 5, 12])
 def test_only_the_busiest_variable_is_new_in_each_state(position, has_view, tmp_path, monkeypatch):

@@ -54,6 +54,7 @@ def summary(verdict):
     return results, census.states, census.transitions, census.depth, [each.taken for each in census.actions]
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("timing", "seeds"),
@@ -94,6 +95,7 @@ def test_a_finding_keeps_a_state_that_is_not_stored(tmp_path, monkeypatch):
     assert [len(each.trace.steps) for each in verdict.violations] == [2, 2]
 
 
+@pytest.mark.costly
 def test_checkpoints_have_the_states_that_collections_have_kept(tmp_path, monkeypatch):
     monkeypatch.setattr(interface, "MIN_GROWTH_TO_COLLECT", 0)
     path = written(tmp_path, _CUT.replace("INVARIANT Inv PROPERTY Step", "").replace("< 3", "< 4"))

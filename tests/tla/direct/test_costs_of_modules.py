@@ -56,6 +56,7 @@ def test_liveness_says_that_it_ignores_a_view(tmp_path):
     assert "ignores `VIEW Hour`, which could hide one, and took 15 states of its own" in verdict.notes[-2]
 
 
+@pytest.mark.costly
 def test_an_endless_search_without_the_view_recommends_a_constraint(tmp_path):
     def interrupt(now):
         if now.stage == "fair runs without `VIEW Hour`":

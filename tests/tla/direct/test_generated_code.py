@@ -142,6 +142,7 @@ def verdict_after_swap(directory, threads=1):
         return verdict_until(directory, lambda: install.called, threads)
 
 
+@pytest.mark.costly(per_commit=5)
 @pytest.mark.parametrize("name", _CASES)
 def test_it_has_the_verdict_and_the_warnings_of_the_evaluator(name, tmp_path, monkeypatch):
     def outcome(timing):

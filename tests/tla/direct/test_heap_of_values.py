@@ -46,6 +46,7 @@ def is_repeated(verdict):
     return any("repeated with a larger heap" in note for note in verdict.notes)
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("mode", [CompileMode.NEVER, CompileMode.AT_ONCE])
 def test_a_search_that_outgrows_the_heap_has_all_states_and_runs(mode, units, tmp_path, monkeypatch):
     monkeypatch.setattr(acceleration, "COMPILE_MODE", mode)

@@ -33,6 +33,7 @@ def violated(verdict):
     return [each.name for each in verdict.violations]
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("first", range(0, 120 if THOROUGH else 10, 10))
 @pytest.mark.parametrize("random_module", [random_temporal_module, random_fair_module])
 def test_it_agrees_with_the_check_of_random_modules(random_module, first, tmp_path):
@@ -68,7 +69,7 @@ def relay(tmp_path, formula, settings=""):
     return written(tmp_path, _RELAY.replace("FORMULA", formula) + f"-- {settings}")
 
 
-@pytest.mark.costly(per_commit=2)
+@pytest.mark.costly
 @pytest.mark.parametrize(
     ("formula", "is_violated"),
     [

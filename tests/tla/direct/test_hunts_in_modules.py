@@ -95,6 +95,7 @@ def test_a_value_with_too_many_parts_is_refused(tmp_path):
         hunted(written(tmp_path, text))
 
 
+@pytest.mark.costly
 def test_it_agrees_with_the_check_of_random_modules(tmp_path):
     violated = set()
     for seed in range(25):

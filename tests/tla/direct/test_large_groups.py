@@ -150,6 +150,7 @@ def test_states_that_are_too_many_to_count_are_counted_up_to_symmetry(tmp_path):
     assert verdict.census.upper_bound
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_random_modules_with_a_large_group_have_the_results_of_a_plain_search(tmp_path, monkeypatch):
     monkeypatch.setattr(groups, "MAX_LISTED", 1)
@@ -161,6 +162,7 @@ def test_random_modules_with_a_large_group_have_the_results_of_a_plain_search(tm
     assert kinds[True, True] and kinds[True, False]
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_random_modules_have_the_declared_orbits_of_a_listed_group(tmp_path, monkeypatch):
     constants, reduced = [each for each in LARGE_CONSTANTS if '"' not in each and "g" not in each], 0
@@ -180,6 +182,7 @@ def compared_with_view(path, options):
     return verdict
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_random_modules_with_a_view_have_the_results_of_a_plain_search(tmp_path, monkeypatch):
     kinds = Counter()

@@ -321,6 +321,7 @@ def outcome_of(path):
     return "holds" if (result := result_of(verdict)).isdigit() else result
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("first", range(0, 600 if THOROUGH else 60, 60))
 def test_a_random_module_is_an_error_exactly_if_it_has_a_mistake(first, tmp_path):
     outcomes = set()
@@ -331,6 +332,7 @@ def test_a_random_module_is_an_error_exactly_if_it_has_a_mistake(first, tmp_path
     assert outcomes == {"error", "holds", "violated"}
 
 
+@pytest.mark.costly(per_commit=11)
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(60))
 def test_tlc_has_the_same_outcome_for_a_random_mistake(seed, oracle, tmp_path):

@@ -77,11 +77,13 @@ def facts(verdict):
     return lengths, verdict.violations or (verdict.census.states, verdict.census.transitions)
 
 
+@pytest.mark.costly
 def test_each_construct_has_its_result(on_disk):
     for model in models("direct/constructs.txt"):
         assert result_of(on_disk(model.text, directory=model.name)) == model.result, model.name
 
 
+@pytest.mark.costly
 def test_random_modules_have_the_counts_and_the_lengths_of_memory(on_disk, tmp_path):
     for seed in range(20):
         theirs = facts(direct_verdict_of(written(tmp_path, random_module(seed))))
@@ -89,6 +91,7 @@ def test_random_modules_have_the_counts_and_the_lengths_of_memory(on_disk, tmp_p
         assert ours[0] == theirs[0] and (ours[0][0][1] is not None or ours == theirs), seed
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     ("section", "states"), [("", 15**3), ("SYMMETRY Symmetry", 15 * 16 * 17 // 6), ("VIEW Sizes", 4**3)]
 )
@@ -163,6 +166,7 @@ def test_a_state_without_room_starts_the_search_again(on_disk, monkeypatch):
     assert result_of(on_disk("VARIABLE s\nInit == s = <<>>\nNext == Len(s) < 90 /\\ s' = Append(s, 1)")) == "91"
 
 
+@pytest.mark.costly
 def test_the_heap_is_emptied_when_it_is_full(on_disk, monkeypatch):
     loads, load = [], flat.FlatEvaluator._reload
     monkeypatch.setattr(flat.FlatEvaluator, "_reload", lambda self: loads.append(load(self)))
@@ -257,6 +261,7 @@ def command(tmp_path, *options):
     return [sys.executable, "-m", "quorate", "check", path, "--disk", str(tmp_path / "states"), "--json", *options]
 
 
+@pytest.mark.costly
 def test_a_killed_command_is_resumed(tmp_path):
     with subprocess.Popen(command(tmp_path, "--checkpoint", "0.1"), stdout=subprocess.DEVNULL) as process:
         while process.poll() is None and len([*tmp_path.glob("states/*.index")]) < 12:
@@ -331,6 +336,7 @@ def resumed(from_memory, monkeypatch, tmp_path):
     return check
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("first", range(0, 300 if THOROUGH else 10, 10))
 def test_random_modules_with_a_symmetry_have_the_results_of_a_plain_search(first, resumed):
     verdicts = (
@@ -340,6 +346,7 @@ def test_random_modules_with_a_symmetry_have_the_results_of_a_plain_search(first
     assert sum(is_merged(each) and each.notes[0].startswith("resumed") for each in verdicts)
 
 
+@pytest.mark.costly
 def test_random_modules_with_a_large_group_have_the_results_of_a_plain_search(resumed):
     seeds = range(100 if THOROUGH else 5)
     verdicts = (resumed(random_symmetric_module(x, LARGE_CONSTANTS), 2, replace(_ALL, depth=3), str(x)) for x in seeds)

@@ -46,6 +46,7 @@ def compared(path, options=_ALL):
     return verdict
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("first", range(0, 600 if THOROUGH else 30, 30))
 def test_random_modules_have_the_results_of_a_plain_search(first, tmp_path, monkeypatch):

@@ -41,6 +41,7 @@ def compared(path):
     return verdict.properties[0].status, "is symmetric in" in notes and "of its own" not in notes
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("first", range(0, 900 if THOROUGH else 30, 30))
 def test_random_modules_have_the_fair_runs_of_a_plain_search(first, tmp_path, monkeypatch):

@@ -45,6 +45,7 @@ def batches(size, thorough, generated):
     return [pytest.param(timing, seeds, id=f"{timing.name.lower()}-{seeds[0]}") for timing, seeds in cases]
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(("timing", "seeds"), batches(30, 240, generated=8))
 def test_states_and_violations_are_those_of_the_reference(timing, seeds, tmp_path, monkeypatch):
     choose_code(monkeypatch, timing, seeds[0])
@@ -79,6 +80,7 @@ def shortest_witnesses(reference):
     return lengths, len(seen)
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(("timing", "seeds"), batches(30, 240, generated=6))
 def test_witnesses_are_those_of_the_reference(timing, seeds, tmp_path, monkeypatch):
     choose_code(monkeypatch, timing, seeds[0])
@@ -106,6 +108,7 @@ def lassos_of(reference, longest):
             runs += [[*run, {"x": value}]] * (len(run) < longest)
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize(("timing", "seeds"), batches(40, 2000, generated=6))
 def test_a_temporal_property_that_holds_has_no_short_counterexample(timing, seeds, tmp_path, monkeypatch):
     """The check itself replays each violation."""
@@ -124,6 +127,7 @@ def test_a_temporal_property_that_holds_has_no_short_counterexample(timing, seed
     assert {*statuses} == {Status.HOLDS, Status.VIOLATED} and len(statuses) > len(seeds) * 7 // 8
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(("timing", "seeds"), batches(30, 600, generated=8))
 def test_a_sample_with_draws_has_the_states_and_fair_runs_of_the_reference(timing, seeds, tmp_path, monkeypatch):
     choose_code(monkeypatch, timing, seeds[0])

@@ -205,6 +205,7 @@ def test_the_reference_alone_does_not_take_one_for_true(formula, section, tmp_pa
     )
 
 
+@pytest.mark.costly(per_commit=6)
 @pytest.mark.parametrize(
     ("formula", "is_flagged"),
     [
@@ -231,6 +232,7 @@ def test_the_reference_alone_warns_of_values_of_different_kinds(formula, is_flag
         assert (code, "Q1113" in output) == (255 * is_flagged, is_flagged)
 
 
+@pytest.mark.costly
 def test_a_register_does_not_make_a_random_comparison_pass(tmp_path):
     passed = set()
     for seed in range(150):
@@ -243,6 +245,7 @@ def test_a_register_does_not_make_a_random_comparison_pass(tmp_path):
     assert passed == {True, False}
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     "text",
     [

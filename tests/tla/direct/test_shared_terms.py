@@ -59,6 +59,7 @@ def test_a_chain_is_checked_sampled_and_replayed(form, tmp_path):
     assert len(violation.trace.steps) == 5
 
 
+@pytest.mark.costly(per_commit=1)
 def test_a_long_key_tells_states_apart_by_its_last_register(tmp_path):
     twice = f"LET s == Half({_SUM} + x) IN s + s = 2 * ((v0 + x) \\div 2)"
     assert result_of(direct_verdict_of(module(tmp_path, invariant=rf"\A x \in 0..999 : {twice}"))) == "9"

@@ -99,6 +99,7 @@ def random_module(seed):
     return _RANDOM_MODULE.format(sent=", ".join(sent), take=step(), invariant=chance.choice(invariants))
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("first", range(0, 400 if THOROUGH else 20, 20))
 def test_random_loops_have_the_results_of_plain_ones(first, tmp_path, monkeypatch):

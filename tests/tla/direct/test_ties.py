@@ -59,6 +59,7 @@ def on_disk(monkeypatch, tmp_path):
     return check
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("first", range(0, 600 if THOROUGH else 30, 30))
 def test_random_modules_with_a_declared_symmetry_have_the_results_of_a_plain_search(first, tmp_path):
@@ -74,6 +75,7 @@ def test_random_modules_with_a_declared_symmetry_have_the_results_of_a_plain_sea
     assert len(kinds) == 3
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("first", range(0, 600 if THOROUGH else 30, 30))
 def test_random_modules_with_a_found_symmetry_have_the_counts_of_a_plain_search(first, tmp_path, monkeypatch):
@@ -88,6 +90,7 @@ def test_random_modules_with_a_found_symmetry_have_the_counts_of_a_plain_search(
     assert len(kinds) == 2
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("is_declared", [False, True])
 @pytest.mark.parametrize("first", range(0, 200 if THOROUGH else 8, 8))
@@ -239,12 +242,14 @@ def test_a_violation_that_only_added_steps_reach_does_not_count(tmp_path):
     assert result_of(verdict) == "2" and was_repeated(verdict)
 
 
+@pytest.mark.costly
 def test_added_steps_do_not_make_a_search_endless(tmp_path, monkeypatch):
     monkeypatch.setattr(once, "_FIRST_PROBE", 100)
     verdict = direct_verdict_of(written(tmp_path, STEADY), Options(threads=1, states=100_000))
     assert result_of(verdict) == "2" and was_repeated(verdict)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_search_whose_added_steps_fill_the_memory_is_repeated(tmp_path, monkeypatch):
     monkeypatch.setattr(once, "_FIRST_PROBE", 1 << 40)
@@ -270,6 +275,7 @@ Swaps == Permutations(S)
     assert result_of(verdict) == "10" and was_repeated(verdict)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_job_with_very_many_ties_forgets_them_all(tmp_path):
     many = r"(\A i \in 1..70000 : \A t \in S : (CHOOSE s \in idle : i > 0) \in S \cup {t} \cup slow)"

@@ -103,6 +103,7 @@ def test_an_accepted_violation_does_not_end_the_search(goes_on, tmp_path, monkey
     assert {each.name for each in verdict.violations} == {"Served", "Small"}
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("first", range(0, 600 if THOROUGH else 10, 10))
 @pytest.mark.parametrize("random_module", [random_temporal_module, random_fair_module])

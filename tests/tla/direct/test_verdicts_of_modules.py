@@ -106,6 +106,7 @@ def test_a_search_that_is_cut_short_decides_no_liveness(limit, tmp_path):
     assert verdict.assurance is not Assurance.EXHAUSTIVE
 
 
+@pytest.mark.costly
 def test_values_count_towards_the_limit_of_memory(tmp_path):
     text = "VARIABLE x\nInit == x = <<0>>\nNext == x' = [i \\in 1..20000 |-> x[1] + i]"
     path = written(tmp_path, text)

@@ -477,6 +477,7 @@ def test_both_syntaxes_have_one_translation(algorithm):
     assert forms_or_error(algorithm.p) == forms_or_error(algorithm.c)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @few
 @given(algorithms, st.integers(0))
