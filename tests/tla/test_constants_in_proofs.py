@@ -270,3 +270,22 @@ def test_a_proof_keeps_the_constants_on_which_a_replaced_value_depends(definitio
     verdict = prove_with_algorithm(ModuleTranslation(Request(written(tmp_path, text))), OPTIONS)
     assert verdict.outcome is api.Outcome.PASSED
     assert " ".join(re.findall(r"(?:Top|Cardinality\(\w+\)) = 2|Name_\w+", verdict.size_limit)) == limit
+
+
+@pytest.mark.parametrize(
+    ("definitions", "claim", "setting", "expected"),
+    [
+        ("Start == x = N\nFixed == x = 2", "x <= N", "Start <- Fixed", 4),
+        ("Start == x = 0\nFixed == x = 2", "x <= Cardinality(Node)", "Start <- Fixed", 4),
+        ("Start == x = N\nFixed == x = 2 * N - 2", "x <= N", "Start <- Fixed", 4),
+        ("Start == x = N\nFixed == x = 3", "x <= N", "Start <- Fixed", 1),
+        ("Start == x = 2\nNone == CHOOSE v : v \\notin Node", "x <= N", "None = None", 1),
+    ],
+    ids=["number", "size", "partly", "configured", "model_value"],
+)
+def test_a_replacement_gives_no_violation_for_other_constants(definitions, claim, setting, expected, tmp_path, capsys):
+    steps = f"Init == Start\nNext == x' = x\nInv == {claim}\n"
+    text = f"CONSTANTS N, Node\nVARIABLE x\n{definitions}\n{steps}-- CONSTANTS N = 2 Node = {{a, b}} {setting}"
+    code = run(["prove", written(tmp_path, f"{text} INVARIANT Inv"), "--jobs", "1", "--no-cache"])
+    assert code == expected
+    assert ("replacement of Start" in " ".join(capsys.readouterr().out.split())) == (code == 4)

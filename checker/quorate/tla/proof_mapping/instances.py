@@ -106,6 +106,19 @@ class CounterexampleInstance:
             is_reloaded=True,
         )
 
+    @cached_property
+    def _changed(self) -> set[str]:
+        """The constants that do not have their configured values."""
+        return {constant.word for constant, value in self._settings.items() if value != constant.value}
+
+    def find_unfitting_replacement(self) -> str | None:
+        """Return the name of a definition that the configuration replaces, if these constants are not its own.
+
+        A replacement is written for the configured constants. Only a model value, as in `None = None`, fits all others.
+        """
+        replaced = self._configured.translation.model.replaced_definitions if self._changed else ()
+        return next((x.name for x in replaced if not isinstance(x.body.data, ModelValue)), None)
+
     def find_excluding_assumption(self) -> Span | None:
         """Return the place of an `AXIOM`, or of an assumption of an instance, that may be false for these constants.
 
@@ -113,9 +126,8 @@ class CounterexampleInstance:
         """
         configured = _evaluate_untested_assumptions(self._configured.translation.model)
         broken = {part.span.place for part, value in configured if part.span and value is False}
-        changed = {constant.word for constant, value in self._settings.items() if value != constant.value}
         for part, value in _evaluate_untested_assumptions(self.module.model):
-            is_changed = any(setting.name in changed for setting in part.facts.settings)
+            is_changed = any(setting.name in self._changed for setting in part.facts.settings)
             if value is not True and is_changed and part.span and part.span.place not in broken:
                 return part.span
         return None

@@ -261,6 +261,11 @@ class ModuleVerdicts:
                 )
             elif span := instance.find_excluding_assumption():
                 reason = f"the assumption at {span.place} may exclude its constants; repeat it as your own `ASSUME`"
+            elif name := instance.find_unfitting_replacement():
+                settings = ", ".join(map(" = ".join, instance.settings.items()))
+                reason = (
+                    f"it has {settings}, for which the replacement of {name} may not be meant; `check` these values"
+                )
             else:
                 return result
         except Refusal as error:
