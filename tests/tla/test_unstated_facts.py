@@ -72,6 +72,14 @@ def limits_of(directory, text):
         (r"Nil \notin Key", "Nil # Gone", "Gone # Nil"),
         (r"Nil \notin Nat", "Nil # -1", r"Nil \notin Int"),
         (r"Nil # Gone", r"Nil \notin Seq(Nat)", "Nil is a model value"),
+        (r"Nil # Gone", "[[f |-> 0] EXCEPT ![Nil] = 1].f = 0", 'Nil # "f"'),
+        (r"Nil # Gone", "[<<0, TRUE>> EXCEPT ![Nil] = 1][1] = 0", r"Nil \notin Int"),
+        (r"Nil # Gone", "[[f |-> 0] EXCEPT ![Nil] = 1, ![Gone] = 2, !.f = @].f = 0", 'Nil # "f"'),
+        (FILLED, r"[n \in Node |-> 0] # [f |-> 0]", "Node has only model values"),
+        (FILLED, r"[n \in Node |-> 0] \notin {[f |-> 0], [f |-> 1]}", "Node has only model values"),
+        (FILLED, r"[n \in Node |-> 0] \notin [f : Nat]", "Node has only model values"),
+        (r"Nil # Gone", "(Nil :> 0) # [f |-> 0]", "Nil is a model value"),
+        (r"Nil # Gone", "LET B == INSTANCE Bags IN ~B!IsABag(IF x = 1 THEN Nil ELSE <<1>>)", "Nil is a model value"),
     ],
 )
 def test_a_fact_that_no_assumption_implies_is_a_limit(assumption, claim, limit, tmp_path):

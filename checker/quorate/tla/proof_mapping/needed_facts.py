@@ -6,14 +6,14 @@ needs beyond them is a limit of the verdict.
 """
 
 from collections.abc import Container, Iterator, Mapping
-from itertools import combinations, product
+from itertools import combinations, permutations, product
 
 from quorate.tla.errors import Refusal
 from quorate.tla.proof_mapping.implied_facts import Group, ImpliedFacts
 from quorate.tla.resolve.expressions import Definition, Expr, Op
 from quorate.tla.resolve.model import Model
 from quorate.tla.translate.translation import Translation
-from quorate.tla.translate.typed.types import INT, Boolean, Enum, Integer, Member, SetOf, Sort, Type
+from quorate.tla.translate.typed.types import INT, Boolean, Enum, Integer, Map, Member, Record, SetOf, Sort, Type
 from quorate.tla.values.forms import ModelValue
 
 _KINDS_OF_ELEMENTS = {ModelValue: "model values", str: "strings", int: "numbers"}
@@ -91,7 +91,11 @@ def _find_separated_groups(translation: Translation) -> Iterator[tuple[Group, Gr
             return [*ty.atoms(member)] if member.atom in words else [member.atom]
         return [member if isinstance(member, Sort | Integer | Boolean) else None]
 
-    pairs = [pair for first, second in ty.meetings for pair in product(split(first), split(second))]
+    meetings = [*ty.meetings]
+    for one, other in (order for meeting in ty.meetings for order in permutations(meeting)):
+        if isinstance(one, Map) and isinstance(other, Record):  # they differ because no key is a string
+            meetings += product(one.key, [None])
+    pairs = [pair for first, second in meetings for pair in product(split(first), split(second))]
     for enum in {ty.enum_of(word) for word in words if isinstance(word, ModelValue)}:
         pairs += combinations(split(enum), 2)
     constants = parameters.used_constants().items()

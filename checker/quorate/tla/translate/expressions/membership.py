@@ -124,6 +124,7 @@ def _membership_of_one_kind(formulas: Context, item: Term, among: Closure) -> Te
             return has_entries(names, has_keys(sets.enumeration(ty, names)))
         case Op.RECORDS, Map(key):
             ty.mark_inspected(key)
+            ty.meetings.add((kind, Record(among.expr.data)))
         case Op.NAT | Op.INT | Op.STRINGS, _:
             ty.mark_inspected(item.type)
     ty.meetings.add((kind, Integer() if among.op in (Op.NAT, Op.INT) else None))

@@ -177,6 +177,7 @@ def domain_of(ty: Types, whole: Term) -> Term:
 
 
 def is_function(ty: Types, whole: Term) -> Term:
+    ty.meetings.update((member, None) for member in whole.type)
     return logic.test_by_member(ty, whole, lambda one: TRUE if isinstance(one.type[0], Record | Indexed) else FALSE)
 
 
@@ -199,16 +200,23 @@ def apply(ty: Types, whole: Term, key: Term) -> Term:
 def _apply_member(ty: Types, whole: Term, key: Term) -> Term:
     """Return `whole[key]` for a function whose type has only one member."""
     match whole.type[0]:
-        case Record(fields) if key.literal is not None:
+        case Record(fields) as member if _is_plain_key(member, key):
             return field(ty, whole, key.literal) if key.literal in fields else UNDEFINED
-        case Tuple(items) if key.literal is not None:
-            is_position = key.type == INT and 1 <= key.literal <= len(items)
-            return field(ty, whole, key.literal) if is_position else UNDEFINED
+        case Tuple(items) as member if _is_plain_key(member, key):
+            return field(ty, whole, key.literal) if 1 <= key.literal <= len(items) else UNDEFINED
         case Record() | Tuple() as member if ty.overlap(ty.key_type(member), key.type):
             return call_helper(ty, "entry", {"r": whole, "key": key}, lambda it, k: _switch_on_key(ty, it, k, field))
         case Seq() | Map() as member if ty.overlap(ty.key_type(member), key.type) and ty.value_type(member):
             return Term(Form.INDEX, ty.value_type(member), (whole, key), has_key=_surely_has_key(ty, member, key))
     return UNDEFINED
+
+
+def _is_plain_key(member: Record | Tuple, key: Term) -> bool:
+    """Whether the key is a literal string for a record, or a literal number for a tuple.
+
+    Any other key is compared with the fields, so that a proof states that a model value differs from them.
+    """
+    return type(key.literal) is (str if isinstance(member, Record) else int)
 
 
 def _surely_has_key(ty: Types, member: Seq | Map, key: Term) -> bool:
@@ -280,7 +288,7 @@ def _with_entry(ty: Types, whole: Term, key: Term, new: Term) -> Term:
     if not isinstance(member, Record | Indexed):
         return UNDEFINED
     if isinstance(member, Record | Tuple):
-        if key.literal is None:
+        if not _is_plain_key(member, key):
             return evaluate_once(
                 new, lambda it: _switch_on_key(ty, whole, key, lambda _, r, f: _with_field(ty, r, f, it), whole)
             )
