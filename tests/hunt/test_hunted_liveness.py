@@ -373,3 +373,36 @@ def test_a_hunt_leaves_out_the_constants_that_a_property_excludes(clause):
     fair = LivenessHunt(spec, first(spec), PLAN, Options(threads=1))
     fair.take_turn()
     assert fair.taken["up"] and not fair.taken["cheat"]
+
+
+UNDEFINED_FINISH = """
+state on: Bool = false
+state level: (0..2)? = none
+state done: Bool = false
+action flip
+    fair
+    on := not on
+action finish
+    {finish}
+    done := true
+liveness L
+    eventually done
+instance i
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "finish",
+    [
+        "fair\n    require the level > 0",
+        "fair where the level > 0",
+        "strongly fair\n    require on\n    level := the level + 1",
+    ],
+    ids=["guard", "fairness", "update"],
+)
+def test_an_undefined_step_does_not_count_as_disabled(finish):
+    spec = spec_of(UNDEFINED_FINISH.format(finish=finish))
+    hunting = LivenessHunt(spec, first(spec), PLAN, Options(threads=1))
+    hunting.take_turn()
+    assert hunting.rounds and not hunting.violated and not hunting.suspected_names

@@ -192,3 +192,12 @@ def test_the_statements_of_a_step_that_is_not_fair_see_further_together(start: s
     take = "\n    ".join([statement] * 7)
     text = replaced(BATCH, ("{j in Job | true}", start), ("jobs != {}", left), ("TAKE", take))
     assert result(verdict_of(text), "L").status is Status.UNKNOWN
+
+
+@pytest.mark.parametrize("left", ["size(old(jobs)) > 40", "size({j in Job | j not in old(jobs)}) > 40"])
+def test_the_outcome_of_a_fair_choice_that_counts_all_elements_gives_no_violation(left: str) -> None:
+    """With over 40 jobs, `finish` has to be taken."""
+    start = "{}" if "not in" in left else "{j in Job | true}"
+    choice = f"fair any (finish where done != old(done) and {left})\nliveness L"
+    edits = ("    TAKE\n", ""), ("    fair\n", ""), (" and jobs != {}", ""), ("{j in Job | true}", start)
+    assert result(verdict_of(replaced(BATCH, *edits, ("liveness L", choice))), "L").status is Status.UNKNOWN
