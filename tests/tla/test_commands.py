@@ -18,7 +18,7 @@ from quorate.tla.reporting.shown import to_shown
 from quorate.tla.request import ForImport
 from quorate.tla.values.forms import Function, ModelValue, Order
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
-from quorate.verdict.notes import Note, NoteKind, note_text, prefix_fact
+from quorate.verdict.notes import Note, note_text, prefix_fact
 
 from tests.edits import replaced
 from tests.tla.importing import direct_verdict_of, verdict_of, written
@@ -600,7 +600,7 @@ Done == <>(x = "done")
 
 
 def test_a_module_gets_each_fact_of_a_note_but_no_advice_for_specs():
-    text = pickle.loads(pickle.dumps(note_text(Note(NoteKind.FAIRNESS, "a; b", "any wording"), "", "c")))
+    text = pickle.loads(pickle.dumps(note_text(Note("a; b", "any wording"), "", "c")))
     assert text == "a; b; any wording; c"
 
     result = PropertyResult("P", "liveness", Status.UNKNOWN, message=prefix_fact("why: ", text))

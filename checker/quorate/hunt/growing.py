@@ -12,7 +12,7 @@ from quorate.language.analyses.sizes import all_sizes, with_sizes
 from quorate.language.syntax.idioms import unused_names
 from quorate.source import SpecError
 from quorate.support.work import PER_SECOND, Meter, TooCostly
-from quorate.verdict.notes import Note, NoteKind, note_text
+from quorate.verdict.notes import Note, note_text
 
 LISTING_WORK = 10 * PER_SECOND
 
@@ -61,4 +61,4 @@ def second_element_advice(spec: ir.Spec, grown: Sequence[tuple[str, int]]) -> It
         if any(role.name == name for role in spec.roles):
             assumption = f"single role {name}"
         advice = f"this run has a second {name}. If there is only one, say so: `{assumption}`"
-        yield note_text(Note(NoteKind.OTHER, "", advice, formula))
+        yield note_text(Note("", advice, formula))

@@ -15,7 +15,7 @@ from quorate.prove.planning.transitions import range_subject
 from quorate.prove.reporting.size_limits import is_quickly_provable
 from quorate.support.frozen import frozen
 from quorate.verdict import Verdict
-from quorate.verdict.notes import Note, NoteKind, note_text
+from quorate.verdict.notes import Note, note_text
 
 
 @frozen
@@ -62,7 +62,7 @@ def add_assumption_advice(
 
 def assumption_note(formula: str, advice: str) -> str:
     """Return the note that advises the user to assume the formula."""
-    return note_text(Note(NoteKind.OTHER, "", f"if the real system guarantees it, add {advice}", formula))
+    return note_text(Note("", f"if the real system guarantees it, add {advice}", formula))
 
 
 def ranges_in(plan: ProofPlan, type_: ty.Type) -> Iterator[ty.Range]:

@@ -17,7 +17,7 @@ from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.prove.planning.transitions import DEFINEDNESS, range_subject
 from quorate.prove.solver.results import DischargeResult
 from quorate.verdict import PropertyResult, Status, Verdict
-from quorate.verdict.notes import Note, NoteKind, note_text
+from quorate.verdict.notes import Note, note_text
 
 RelaxedProver = Callable[[Mapping[str, RangeEnds]], tuple[Sequence[DischargeResult], AcceptedProof]]
 """Proves the spec with only these ends of the ranges of some variables."""
@@ -52,7 +52,7 @@ def retry_with_open_ranges(
         within = ["only for runs within the constraint"] * (p.name in plan.constraints.dependent)
         return replace(p, status=Status.HOLDS, message=", and ".join([*within, f"the range of {listed} is open"]))
 
-    advice = (note_text(Note(NoteKind.BOUNDS, "", note)) for note in notes)
+    advice = (note_text(Note("", note)) for note in notes)
     properties = tuple(map(update_result, verdict.properties))
     is_safe = accepted.safe and not failed and all(p.status is Status.HOLDS or p.kind == "liveness" for p in properties)
     verdict = replace(verdict, properties=properties, notes=(*verdict.notes, *advice), is_safe_without_ranges=is_safe)

@@ -18,7 +18,7 @@ from quorate.search.reporting.forecast import command_line
 from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.verdict import Assurance, ObligationResult, ProofGraph, PropertyResult, Status, Verdict
 from quorate.verdict.check import ERROR_NAMES
-from quorate.verdict.notes import Note, NoteKind, note_text
+from quorate.verdict.notes import Note, note_text
 from quorate.verdict.proof import SpuriousRun
 
 MAX_HUNT_SECONDS = 60.0
@@ -186,7 +186,7 @@ def _refutation_notes(spec: ir.Spec, declared: ir.InstanceDecl, decl: ir.Instanc
     settings += [f"--set={bound.name}={bound.most}" for bound in instance_type_bounds(spec, decl)]
     command = command_line("hunt", spec, decl.name, settings)
     fact = "a proof failed, and a short hunt found this run"
-    yield note_text(Note(NoteKind.OTHER, fact, f"to hunt in the same instance: {command}"))
+    yield note_text(Note(fact, f"to hunt in the same instance: {command}"))
     for constraint in (formula for formula in declared.constraints if formula not in decl.constraints):
         yield f"this run ignores the instance's constraint `{span_text(constraint.span)}`; delete it before you hunt"
     yield from second_element_advice(spec, grown)

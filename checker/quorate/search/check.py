@@ -61,7 +61,7 @@ from quorate.support.budget import STOPS, cause_of
 from quorate.support.frozen import frozen
 from quorate.verdict import ActionCount, Assurance, Census, Clause, PropertyResult, Status, Verdict, cut_text
 from quorate.verdict.agenda import Item
-from quorate.verdict.notes import Note, NoteKind, gap_note, note_text, notes_in, prefix_fact
+from quorate.verdict.notes import Note, gap_note, note_text, notes_in, prefix_fact
 
 if TYPE_CHECKING:
     from quorate.search.liveness.unfinished import UnfinishedTests
@@ -179,7 +179,7 @@ def _with_notes(task: _InstanceCheck, answer: Answer, verdict: Verdict, liveness
         *map(gap_note, delivery_notes(spec)),
         *answer.notes,
         *bound_notes(spec, decl, verdict),
-        *map(gap_note, _omission_notes(task, answer)),
+        *_omission_notes(task, answer),
         *_symmetry_notes(spec, problem),
         *terminal_advice(problem.interpreter, answer, verdict),
         *map(gap_note, clock_notes(spec) if answer.end is End.COMPLETE else ()),
@@ -219,7 +219,7 @@ def _symmetry_notes(spec: ir.Spec, problem: Problem) -> Iterator[str]:
             why = f"`choose` ({span.source.name}:{span.line}) depends on the order of its elements"
             remedy = "if any candidate will do, write `pick x in … where …` in the step instead"
             fact = f"symmetry reduction is not used for `{name}`{where}: {why}"
-            yield note_text(Note(NoteKind.SYMMETRY, fact, remedy))
+            yield note_text(Note(fact, remedy))
 
 
 # --- liveness ---------------------------------------------------------------------------------------
@@ -249,7 +249,7 @@ def _liveness_results(
     elif answer.end is not End.COMPLETE or any(finding.subject == ERROR for finding in answer.found):
         why = "the search did not cover all states"
     elif answer.view is not None and answer.view.unsoundness_reason is not None:
-        why = note_text(Note(NoteKind.VIEW, "the view may hide runs", "check it in an instance without `view`"))
+        why = note_text(Note("the view may hide runs", "check it in an instance without `view`"))
     else:
         from quorate.search.liveness.check import check_liveness  # fifty modules, which safety does not need
 

@@ -15,7 +15,7 @@ from quorate.support.plurals import count
 from quorate.verdict.agenda import NO_DEADLOCK, NO_ERRORS, WHOLE_PROOF, Item, Standing, Topic, expect_line
 from quorate.verdict.census import Census, Contribution
 from quorate.verdict.coverage import Coverage
-from quorate.verdict.notes import Note, NoteKind, is_gap_note, note_text
+from quorate.verdict.notes import Note, is_gap_note, note_text
 from quorate.verdict.outcome import Assurance, Cut, HasOutcome, Outcome, Status
 from quorate.verdict.proof import ObligationResult, ProofGraph, ProofScope, Validation
 from quorate.verdict.trace import Clause, Place, Trace
@@ -102,7 +102,7 @@ class LargerRun:
     def advice(self) -> tuple[str, ...]:
         """How to repeat the run, and how the spec can exclude it."""
         fact = f"this run is beyond the declared instance, and needs {', '.join(self.settings)}"
-        return note_text(Note(NoteKind.BOUNDS, fact, f"to repeat it, run: {self.command}")), *self.notes
+        return note_text(Note(fact, f"to repeat it, run: {self.command}")), *self.notes
 
 
 @frozen

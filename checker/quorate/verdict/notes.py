@@ -4,35 +4,21 @@ Verdicts and results have notes as texts. Such a text remembers its notes until 
 """
 
 from dataclasses import replace
-from enum import Enum, auto
 
 from quorate.support.frozen import frozen
-
-
-class NoteKind(Enum):
-    """The subject of a note."""
-
-    OTHER = auto()
-    ASSUMPTION = auto()
-    BOUNDS = auto()
-    DEADLOCK = auto()
-    FAIRNESS = auto()
-    GAP = auto()  # the fact is something that the verdict does not cover
-    SYMMETRY = auto()
-    VIEW = auto()
 
 
 @frozen
 class Note:
     """A `fact` that a check has found, and the `advice` that follows from it. Either can be empty.
 
-    If the advice is to add an `assumption`, this is its formula.
+    If the advice is to add an `assumption`, this is its formula. It `is_gap` if the verdict does not cover the fact.
     """
 
-    kind: NoteKind
     fact: str
     advice: str = ""
     assumption: str = ""
+    is_gap: bool = False
 
 
 class _NoteText(str):
@@ -49,16 +35,16 @@ def note_text(*parts: Note | str) -> str:
 
 def gap_note(fact: str) -> str:
     """The note about something that a verdict does not cover, which `Verdict.not_covered` then has."""
-    return note_text(Note(NoteKind.GAP, fact))
+    return note_text(Note(fact, is_gap=True))
 
 
 def is_gap_note(text: str) -> bool:
-    return any(note.kind is NoteKind.GAP for note in notes_in(text))
+    return any(note.is_gap for note in notes_in(text))
 
 
 def notes_in(text: str) -> tuple[Note, ...]:
     """The notes of a `note_text`. Any other text is one fact."""
-    return text.notes if isinstance(text, _NoteText) else (Note(NoteKind.OTHER, text),)
+    return text.notes if isinstance(text, _NoteText) else (Note(text),)
 
 
 def prefix_fact(prefix: str, text: str) -> str:

@@ -25,7 +25,7 @@ from quorate.source import SpecError
 from quorate.verdict import Assurance, PropertyResult, Trace
 from quorate.verdict.agenda import NO_DEADLOCK
 from quorate.verdict.check import LargerRun
-from quorate.verdict.notes import Note, NoteKind, note_text
+from quorate.verdict.notes import Note, note_text
 
 
 def find_objection(larger: LargerSettings, settings: Settings, violation: PropertyResult, options: Options) -> str:
@@ -96,11 +96,11 @@ def _ways_out(larger: LargerSettings, settings: Settings) -> Iterator[str]:
     for name in settings:
         if name == "crashes":
             advice = "if the design need not tolerate these crashes, say which it does with `fault crash where ...`"
-            yield note_text(Note(NoteKind.OTHER, "", advice))
+            yield note_text(Note("", advice))
         elif name in observed or any(sort.name == name for sort in spec.sorts):
             formula = f"size({name}) == {larger.declared_values[name]}"
             advice = f"if the design is for exactly {larger.declared_values[name]}, write `assume {formula}`"
-            yield note_text(Note(NoteKind.OTHER, "", advice, formula))
+            yield note_text(Note("", advice, formula))
 
 
 def _last_actions(larger: LargerSettings, settings: Settings, trace: Trace, options: Options) -> set[str] | None:

@@ -13,7 +13,7 @@ from quorate.prove.reporting.proof_graph import proof_graph
 from quorate.prove.reporting.proof_warnings import ProofWarnings
 from quorate.prove.solver.results import DischargeResult, to_obligation_result
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
-from quorate.verdict.notes import Note, NoteKind, gap_note, note_text
+from quorate.verdict.notes import Note, gap_note, note_text
 
 _NO_START = (
     "no initial state was found that satisfies the assumptions, so a proof may be vacuous; "
@@ -142,7 +142,7 @@ def _summarize_failures(failed: list[DischargeResult]) -> str:
 def _warning_notes(plan: ProofPlan, warnings: ProofWarnings) -> Iterable[str]:
     if not any(p.kind == "reachable" for p in plan.spec.properties):
         advice = "the spec has no `reachable`, so the proof would also accept a protocol that does nothing"
-        yield note_text(Note(NoteKind.OTHER, "", advice))
+        yield note_text(Note("", advice))
     if any(p.kind == "terminal" for p in plan.spec.properties):
         yield gap_note("a proof does not cover deadlocks or `terminal`: `quorate check` does, for an instance")
     for name in warnings.never_enabled:

@@ -16,11 +16,13 @@ from quorate.language.passes.pipelines import prepare_for_instance, prepare_for_
 from quorate.search.answer import ERROR, End
 from quorate.search.interpreted.search import Limits, search
 from quorate.search.options import Options
-from quorate.verdict.notes import gap_note
+from quorate.verdict.notes import Note, note_text, notes_in
 
 MAX_STATES = 500
 
-_NOTE_START = "no checked property reads "
+
+class _UnstoredNote(Note):
+    """A note that errors in unread history variables are not covered."""
 
 
 def search_interpreter(spec: ir.Spec, decl: ir.InstanceDecl, options: Options) -> tuple[Interpreter, tuple[str, ...]]:
@@ -69,12 +71,12 @@ def needed_for_sends(spec: ir.Spec, decl: ir.InstanceDecl) -> frozenset[str]:
 def unchecked_history_notes(spec: ir.Spec, decl: ir.InstanceDecl, searched: ir.Spec) -> tuple[str, ...]:
     """Return notes on the errors that a search does not look for, as it has only the variables of `searched`."""
     unstored = _unstored_variables(searched, prepare_for_safety(spec, decl, HistoryErrors.ALL))
-    return (gap_note(_unstored_note(unstored, "were not looked for")),) if unstored else ()
+    return (_unstored_note(unstored, "were not looked for"),) if unstored else ()
 
 
 def is_unstored_note(note: str) -> bool:
     """Return whether a note of a verdict says that errors in unread history variables are not covered."""
-    return note.startswith(_NOTE_START)
+    return any(isinstance(part, _UnstoredNote) for part in notes_in(note))
 
 
 def _unstored_variables(small: ir.Spec, whole: ir.Spec) -> list[str]:
@@ -83,7 +85,8 @@ def _unstored_variables(small: ir.Spec, whole: ir.Spec) -> list[str]:
 
 
 def _unstored_note(names: list[str], extent: str) -> str:
-    return (
-        f"{_NOTE_START}{', '.join(names)}, so undefined operations and values out of range that depend "
+    fact = (
+        f"no checked property reads {', '.join(names)}, so undefined operations and values out of range that depend "
         f"on {'them' if len(names) > 1 else 'it'} {extent}"
     )
+    return note_text(_UnstoredNote(fact, is_gap=True))

@@ -18,7 +18,7 @@ from quorate.search.liveness.fairness_trials import FAULTS, FairnessTrials
 from quorate.search.liveness.ignored_messages import describe_ignored
 from quorate.search.liveness.replay import Loop, Violation
 from quorate.verdict import show
-from quorate.verdict.notes import Note, NoteKind, note_text
+from quorate.verdict.notes import Note, note_text
 
 _MAX_NAMED_STEPS = 3  # steps that a text names
 _ADDED = ir.Origin.FAULTS_END, ir.Origin.TURNS
@@ -41,7 +41,7 @@ def fairness_advice(interpreter: Interpreter, loop: Loop, violation: Violation, 
     if not stops and (kind := _kind_never_first_in_queue(interpreter.spec, loop)):
         hint = "if these faults eventually stop for good in the real system, write `assuming no`"
         fact = f"`{kind}` need not arrive, because its connection always breaks before it is first in its queue"
-        return note_text(Note(NoteKind.ASSUMPTION, fact, hint))
+        return note_text(Note(fact, hint))
     if not stops and (starved := _starved_slow_step(interpreter.spec, loop)):
         return f"`{starved}` is slow, and is never enabled in the loop; other fair steps may keep it waiting"
     weak = [step for step, group in allowed if group is not None and group not in taken]
@@ -81,7 +81,7 @@ def changing_messages_advice(spec: ir.Spec, steps: Sequence[EnabledStep]) -> str
         return ""
     fact = f"a link loses each new {join_words(kinds)}, because only equal messages count as sent again"
     hint = "if real links deliver some of them whatever they contain, write `fair lossy by kind` in the network line"
-    return note_text(Note(NoteKind.ASSUMPTION, fact, hint))
+    return note_text(Note(fact, hint))
 
 
 def _advise_strength(
@@ -96,7 +96,7 @@ def _advise_strength(
         interpreter, loop, [step for step in weak if step.action in helpful], needs_all
     )
     hint = f"`strongly fair` would claim that the real system cannot miss all these chances to take {it}"
-    return Note(NoteKind.FAIRNESS, f"{names} {verb} enabled again and again, but not always", hint)
+    return Note(f"{names} {verb} enabled again and again, but not always", hint)
 
 
 def _advise_fair(
@@ -112,7 +112,7 @@ def _advise_fair(
             fix = _fairness_fix([interpreter.spec.actions[action] for action in helpful], word, needs_all)
             claim = f"the real system always takes {it} in the end, without an outside request or a fault"
             fact = f"{names} {verb} enabled {_where(loop)}, but not fair"
-            return Note(NoteKind.FAIRNESS, fact, f"only if {claim}, {fix}")
+            return Note(fact, f"only if {claim}, {fix}")
     return None
 
 

@@ -11,7 +11,7 @@ from quorate.search.liveness.assumptions import join_words
 from quorate.search.liveness.proving.abstraction.check import Reason
 from quorate.search.reporting.forecast import with_settings
 from quorate.support.frozen import frozen
-from quorate.verdict.notes import Note, NoteKind
+from quorate.verdict.notes import Note
 
 NO_LIMIT = "none"
 """The value for `--set` that removes a limit on steps."""
@@ -89,13 +89,13 @@ def describe_used_up(obstacle: BoundsUsedUp, command: str) -> Note:
     """Return the reason for an undecided property. `command` repeats the check of the instance."""
     fact = "each fair run goes beyond the bounds of the instance"
     if not obstacle.stops:
-        return Note(NoteKind.BOUNDS, fact)
+        return Note(fact)
     guard = "`assuming slow … requiring`" if obstacle.has_slow_step else "`require` or `fair where`"
     advice = (
         f"no bound is enough for a fair step that never ends, so say with {guard} when it does; "
         f"if it only needs more room, {_suggest_larger_bounds(obstacle.stops, command)}"
     )
-    return Note(NoteKind.BOUNDS, f"{fact}: {_describe_disabled_steps(obstacle.stops, 'fair step')}", advice)
+    return Note(f"{fact}: {_describe_disabled_steps(obstacle.stops, 'fair step')}", advice)
 
 
 def describe_obstacle(names: Sequence[str], obstacle: Obstacle, command: str) -> Note:
@@ -106,12 +106,12 @@ def describe_obstacle(names: Sequence[str], obstacle: Obstacle, command: str) ->
     match obstacle:
         case VacuousWithinBounds(stops, is_cause):
             fact = f"{subject} {verb if is_cause else 'may be'} vacuous only because {_describe_disabled_steps(stops)}"
-            return Note(NoteKind.BOUNDS, fact, f"to check more, {_suggest_larger_bounds(stops, command)}")
+            return Note(fact, f"to check more, {_suggest_larger_bounds(stops, command)}")
         case LargeConstant(text, value, is_open):
             number = f"the number {value:,}" if text == str(value) else f"`{text}`, which is {value:,}"
             fix = f"run: {with_settings(command, {text: _SMALL_VALUE})}" if is_open else "change it in the spec"
             fact = f"{unproved}: the searches there may have ended before a run reaches {number}"
-            return Note(NoteKind.BOUNDS, fact, f"to check a small value, {fix}")
+            return Note(fact, f"to check a small value, {fix}")
         case UnprovedBeyondBounds(stops, whole, failure):
             facts = [_describe_disabled_steps(stops)] if stops else []
             if whole:
@@ -119,7 +119,7 @@ def describe_obstacle(names: Sequence[str], obstacle: Obstacle, command: str) ->
             if failure is not None:
                 facts.append(f"the abstraction of counters {failure.value} (`quorate explain liveness-limits`)")
             advice = f"to check more, {_suggest_larger_bounds(stops, command)}" if stops else ""
-            return Note(NoteKind.BOUNDS, f"{unproved}: {'; '.join(facts)}", advice)
+            return Note(f"{unproved}: {'; '.join(facts)}", advice)
         case _:
             assert_never(obstacle)
 

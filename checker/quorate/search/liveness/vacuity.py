@@ -10,7 +10,7 @@ from quorate.language.passes.slow_steps import is_slow
 from quorate.search.liveness.advice import step_name
 from quorate.search.liveness.assumptions import join_words
 from quorate.search.liveness.queries import FairRuns, RunQuery
-from quorate.verdict.notes import Note, NoteKind, gap_note, note_text
+from quorate.verdict.notes import Note, gap_note, note_text
 
 NO_FAIR_RUN = "no fair run satisfies the assumptions"
 
@@ -51,7 +51,7 @@ def missing_run_reason(runs: FairRuns, spec: ir.Spec, property_: ir.Liveness) ->
         return NO_FAIR_RUN
     lines = " with ".join(f"`assuming no {name}`" for name in both)
     fact = f"{lines} contradicts the fairness of the same steps, so no run is left to check"
-    return note_text(Note(NoteKind.ASSUMPTION, fact, "remove one of them"))
+    return note_text(Note(fact, "remove one of them"))
 
 
 def stuck_state_reason(runs: FairRuns, interpreter: Interpreter, property_: ir.Liveness) -> str:
@@ -72,7 +72,7 @@ def stuck_state_reason(runs: FairRuns, interpreter: Interpreter, property_: ir.L
     lines = " with ".join(f"`assuming no {name}`" for name in both)
     fact = f"{where}, its goal is pending, but {lines} contradicts fairness in each run, so a bug there would pass"
     advice = f"remove the assumption, or `fair` from {join_words(both)}"
-    return note_text(Note(NoteKind.ASSUMPTION, fact, advice))
+    return note_text(Note(fact, advice))
 
 
 def without_excluded_fairness(spec: ir.Spec, name: str) -> ir.Spec:

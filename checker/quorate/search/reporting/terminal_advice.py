@@ -8,7 +8,7 @@ from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
 from quorate.search.answer import DEADLOCK, Answer
 from quorate.verdict import Verdict
-from quorate.verdict.notes import Note, NoteKind, note_text
+from quorate.verdict.notes import Note, note_text
 
 
 def terminal_advice(interpreter: Interpreter, answer: Answer, verdict: Verdict) -> Iterator[str]:
@@ -26,7 +26,7 @@ def terminal_advice(interpreter: Interpreter, answer: Answer, verdict: Verdict) 
         lines = ", then ".join(f"`{clause.span.text}`" for clause in goal.clauses)
         fact = f"{goal.name} is true in the deadlock"
         advice = f"if a run may end in every such state, add a line `terminal`, and indent below it: {lines}"
-    yield note_text(Note(NoteKind.DEADLOCK, fact, advice))
+    yield note_text(Note(fact, advice))
 
 
 def _last_reached(interpreter: Interpreter, run: Sequence[State]) -> ir.Property | None:

@@ -211,7 +211,7 @@ class ModuleVerdicts:
         """Return the facts of a note, and its advice to add an assumption."""
 
         def parts(note: Note) -> Iterator[Note | str]:
-            yield Note(note.kind, self._runs.rename_actions(note.fact))
+            yield Note(self._runs.rename_actions(note.fact), is_gap=note.is_gap)
             if note.assumption:
                 yield (
                     "if the real system guarantees it, add to the module: "

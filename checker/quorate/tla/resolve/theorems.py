@@ -49,10 +49,10 @@ class PropertyReader:
     def _assumes_specification(self, expr: Expr) -> bool:
         if expr.op is not Op.IMPLIES or self._specification is None:
             return False
-        return _behind_names(expr.args[0]) is _behind_names(self._specification.expr)
+        return _resolve_aliases(expr.args[0]) is _resolve_aliases(self._specification.expr)
 
 
-def _behind_names(expr: Expr) -> Expr:
+def _resolve_aliases(expr: Expr) -> Expr:
     """Follow the definitions without parameters that an expression only names."""
     seen = set[Definition]()
     while expr.op is Op.CALL and not expr.args and isinstance(expr.data, Definition) and expr.data not in seen:

@@ -7,7 +7,7 @@ from enum import IntEnum
 from quorate.search.reporting.forecast import with_settings
 from quorate.support.frozen import frozen
 from quorate.verdict import PropertyResult, Status
-from quorate.verdict.notes import Note, NoteKind, note_text
+from quorate.verdict.notes import Note, note_text
 
 BEYOND_INSTANCE = "the run was found beyond the bounds of this instance"
 
@@ -57,7 +57,7 @@ class OpenRun:
             if self.larger_bounds
             else ""
         )
-        message = note_text(self.reason, Note(NoteKind.BOUNDS, "", advice))
+        message = note_text(self.reason, Note("", advice))
         return replace(self.run, status=Status.UNKNOWN, message=message)
 
 

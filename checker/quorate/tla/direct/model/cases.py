@@ -56,7 +56,7 @@ class Cases:
         self.bindings = self._forms.bindings
         self._assumed = [self._forms.convert(each, is_positive=True) for each in system.assumed]
 
-    def of_violation(self, claim: Claim | None) -> list[Case]:
+    def find_violating(self, claim: Claim | None) -> list[Case]:
         """Return the cases of the behaviours that violate a claim, or without a claim those of all behaviours."""
         negated = [self._forms.convert(claim.formula, is_positive=False)] if claim else []
         return [_case_of(self._graph, each) for each in dnf_cases(AllOf((*self._assumed, *negated)))]

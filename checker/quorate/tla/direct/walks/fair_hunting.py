@@ -134,7 +134,7 @@ class FairHunter(ModuleHunter):
         system, models = self._system, dict[object, _Model]()
         for claim in system.liveness_claims:
             try:
-                cases = Cases(system, self._runtime.evaluate_constant).of_violation(claim)
+                cases = Cases(system, self._runtime.evaluate_constant).find_violating(claim)
             except (Unsupported, TooLarge) as refusal:
                 self._doubts[claim], cases = f"not checked: {refusal.message}", []
             except NoValue:

@@ -47,7 +47,7 @@ from quorate.search.liveness.replay import Loop, checked_loop
 from quorate.source import SpecError
 from quorate.support.work import TooCostly
 from quorate.verdict import PropertyResult
-from quorate.verdict.notes import Note, NoteKind, note_text, prefix_fact
+from quorate.verdict.notes import Note, note_text, prefix_fact
 
 ROUNDS, MAX_ROUNDS = 12, 80
 """The number of times that a loop must repeat to be reported, and the most rounds to show that it does so forever."""
@@ -288,7 +288,7 @@ class _LoopTrial(LoopRuns):
             return RefutedRun()
         needed = ", ".join(f"{bound}={value}" for bound, value in self.required_bounds(shown).items())
         advice = "if the design need not survive them, exclude their effect with `assuming`"
-        note = Note(NoteKind.ASSUMPTION, f"this run has more faults than the instance, and needs {needed}", advice)
+        note = Note(f"this run has more faults than the instance, and needs {needed}", advice)
         return ConfirmedRun(shown.result(note_text(note, hint)))
 
     def exceeded_fault_limits(self, shown: RunExcerpt) -> list[str]:

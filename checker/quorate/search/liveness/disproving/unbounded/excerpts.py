@@ -14,7 +14,7 @@ from quorate.search.liveness.disproving.unbounded.unrolling import RepeatedRun
 from quorate.search.liveness.disproving.unbounded.view import ClauseView
 from quorate.search.liveness.results import declared_steps, violation_result
 from quorate.verdict import PropertyResult, Repetition
-from quorate.verdict.notes import Note, NoteKind, note_text
+from quorate.verdict.notes import Note, note_text
 
 
 def result_with_run(view: ClauseView, run: Run, loop_from: int | None = None) -> PropertyResult:
@@ -72,7 +72,7 @@ class RunExcerpt:
         counted = (step.action for step in result.trace.steps[start:] if step.kind in ("crash", "partition", "timeout"))
         if name := next((action_name for action_name in counted if action_name not in fair), None):
             hint = f"`assuming no {name}` would claim that this step eventually stops for good in the real system"
-            message = note_text(Note(NoteKind.ASSUMPTION, message, hint))
+            message = note_text(Note(message, hint))
         if not self.is_lasso:
             message = note_text(message, changing_messages_advice(spec, self.run.steps[self.start :]))
         trace = result.trace if self.is_lasso else replace(result.trace, repeats=Repetition(start, uses, forever))
