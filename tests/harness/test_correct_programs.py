@@ -95,14 +95,26 @@ elif kind == "cas":
 @pytest.mark.parametrize("workload", ["lin-kv", "g-set"])
 def test_the_value_of_the_last_write_is_not_held_against_a_program(workload):
     (run,) = trials(prepare(python(WRITES), TIGHT, workload=workload, **ONCE))
-    assert not run.judgement.fault
-    assert "widen the ranges" in run.judgement.doubt if workload == "g-set" else not run.judgement.doubt
+    assert (run.judgement.fault, run.judgement.doubt) == ("", "")
 
 
-def test_a_last_write_with_a_low_value_is_judged():
+@pytest.mark.parametrize("workload", ["lin-kv", "g-set"])
+def test_a_last_write_is_judged(workload):
     node = python(WRITES.replace('type="Sync", value=', 'type="Sync", value=0 if now > 30 else '))
-    (run,) = trials(prepare(node, TIGHT, workload="lin-kv", **ONCE))
+    (run,) = trials(prepare(node, TIGHT, workload=workload, **ONCE))
     assert run.judgement.fault.startswith("deviation")
+
+
+@pytest.mark.parametrize(("operations", "nodes"), [(1, 1), (2, 3), (20, 7)])
+def test_no_write_has_a_value_above_the_operations(operations, nodes):
+    node = python(f'assert body.get("element", 0) <= {operations}{WRITES}')
+    assert failure_of(node, workload="g-set", operations=operations, nodes=nodes, without=("crash",)) is None
+
+
+def test_an_early_read_need_not_show_an_add():
+    node = python(WRITES.replace("reply(value=", "reply(value=[] if now < 25 else "))
+    (run,) = trials(prepare(node, TIGHT, workload="g-set", operations=2, **ONCE))
+    assert (run.judgement.fault, run.judgement.doubt) == ("", "")
 
 
 BEATS = """
@@ -139,6 +151,43 @@ def test_a_run_that_cannot_be_shortened_is_unknown(tested, monkeypatch):
     verdict = tested(python(BEATS))
     assert verdict.outcome is quorate.Outcome.UNKNOWN
     assert "more than 20 messages" in verdict.run.judgement.doubt
+
+
+def test_a_limit_in_the_last_write_does_not_hide_a_lost_add(tested, monkeypatch):
+    monkeypatch.setattr(simulation, "MAX_MESSAGES", 127)
+    node = python(f'{BEATS}elif kind in ("add", "read"): reply(value=0)')
+    verdict = tested(node, workload="g-counter", shrink=0)
+    assert (verdict.run.judgement.fault, verdict.shortened) == ("inconsistency", "")
+    assert "more than 127 messages" in verdict.run.judgement.limit
+
+
+ALARM = """import json, signal, sys
+added, shown = [], []
+signal.signal(signal.SIGALRM, lambda *_: shown.extend(added)), signal.alarm(60)
+for line in map(json.loads, sys.stdin):
+    body = line["body"]
+    added += [body["element"]] if "element" in body else []
+    reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"], "value": shown, "id": 1}
+    print(json.dumps({"dest": line["src"], "body": reply}))"""
+
+
+@pytest.mark.parametrize(("workload", "outcome"), [("g-set", "UNKNOWN"), ("unique-ids", "VIOLATED")])
+def test_an_alarm_excuses_a_lack_of_convergence_but_no_wrong_result(tested, workload, outcome):
+    verdict = tested([sys.executable, "-c", ALARM], preload="python", workload=workload, shrink=0)
+    assert (verdict.run.judgement.fault, verdict.outcome.name) == ("inconsistency", outcome)
+
+
+@pytest.mark.parametrize(
+    ("preload", "command"),
+    [
+        ("python", [sys.executable, "-c", "open(0).close()"]),
+        ("node", ["node", "-e", "fs.openSync('/dev/stdin')"]),
+        ("node", ["node", "-e", "fs.readSync(process.stdin.fd, Buffer.alloc(0))"]),
+    ],
+)
+def test_stdin_as_a_file_is_named_and_unknown(tested, preload, command):
+    verdict = tested(command, preload=preload, shrink=0)
+    assert (verdict.outcome, "stdin as a file" in verdict.reason) == (quorate.Outcome.UNKNOWN, True)
 
 
 def test_a_late_storm_of_messages_is_not_hidden_by_shorter_runs(tested, monkeypatch):

@@ -351,7 +351,12 @@ def test_a_writer_that_waits_for_its_pipe_is_not_idle(start):
 
 
 @pytest.mark.parametrize(
-    "text", ["threading.Thread(target=lambda: 1 / 0).start()\ntime.sleep(9)", "time.sleep(-1)\ninput(), input()"]
+    "text",
+    [
+        "threading.Thread(target=lambda: 1 / 0).start()\ntime.sleep(9)",
+        "threading.Thread(target=input).start()\n1 / 0",
+        "time.sleep(-1)\ninput(), input()",
+    ],
 )
 def test_a_dying_thread_and_a_negative_sleep_end_the_node(start, text):
     with start("py", text) as give:

@@ -102,8 +102,7 @@ asyncio.run(main())
         ("asyncio.run_coroutine_threadsafe(work(), loop)", "exception"),
         ("asyncio.run_coroutine_threadsafe(work(), loop).cancel()", None),
         ("pool.submit(asyncio.run_coroutine_threadsafe(work(), loop).exception)", None),
-        ("kept = asyncio.create_task(work()); other = asyncio.create_task(cancel_late(kept))", "exception"),
-        ("kept = asyncio.create_task(refuse()); other = asyncio.create_task(cancel_late(kept))", None),
+        ("kept = asyncio.Task(work())", "exception"),
         ("kept = asyncio.create_task(cancel_late(asyncio.gather(asyncio.sleep(9))))", None),
         ("kept = asyncio.gather(asyncio.sleep(9)); loop.call_later(1, kept.cancel)", None),
         ("kept = asyncio.create_task(handle_after_timeout(asyncio.create_task(work())))", None),
@@ -115,6 +114,24 @@ def test_an_exception_that_ends_a_task_fails_the_node_unless_it_is_handled(start
     failure = failure_of(command, preload="python", nodes=1, seconds=2, without=("crash",))
     assert (failure and failure.kind) == kind
     assert kind != "exception" or failure.line == "KeyError: 'peer', at <string>:4"
+
+
+@pytest.mark.parametrize(
+    ("start", "error"),
+    [
+        ("task = loop.create_task(work())", "KeyError"),
+        ("task = loop.create_task(refuse())", "ConnectionError"),
+        ("task = loop.run_in_executor(pool, fail)", "KeyError"),
+        ("task = pool.submit(fail)", "KeyError"),
+        ("loop.set_task_factory(asyncio.eager_task_factory); task = loop.create_task(work())", "KeyError"),
+        ("task = loop.create_task(refuse()); kept = loop.create_task(handle_late(task))", ""),
+    ],
+)
+def test_to_cancel_a_task_that_has_failed_leaves_a_doubt(start, error):
+    text = DYING.replace("START", f"{start}; other = loop.create_task(cancel_late(task)); del task")
+    (run,) = trials(prepare([sys.executable, "-c", text], preload="python", seeds=1, seconds=2, **ALONE))
+    doubt = run.judgement.doubt
+    assert (run.judgement.fault, "only cancelled" in doubt, error in doubt) == ("", bool(error), True)
 
 
 @pytest.mark.parametrize(("task", "fault"), [("work()", "exception"), ("handle_late(loop.create_task(work()))", "")])
@@ -214,6 +231,11 @@ if kind == "read":
 )
 def test_a_counter_gets_several_amounts(workload, amount, expected):
     assert faults(python(COUNTER.replace("AMOUNT", amount)), STORE, workload=workload, seeds=2, **ALONE) == expected
+
+
+def test_a_counter_is_also_read_before_the_end():
+    node = COUNTER.replace("AMOUNT", 'body["delta"]').replace("value=", 'value=state.setdefault("cached", ')
+    assert faults(python(f"{node.rstrip()})"), STORE, workload="g-counter", seeds=1, **ALONE) == {"inconsistency"}
 
 
 BROADCAST = """

@@ -24,8 +24,6 @@ from quorate.support.resource_limits import lacking_resource
 from quorate.verdict.outcome import Cut, Outcome, cut_text
 from quorate.verdict.program import ProgramRun, ProgramVerdict
 
-_WAITS = ("hang", "no answer")
-
 _RUNS_FOR_EACH_PARTIAL = 20
 """Only one in so many runs may count with its first part alone. More of them may be the sign of a bug."""
 
@@ -220,9 +218,9 @@ class _Tester:
         """`lost` describes a bug in a worker, and `stopped` what else has ended the test early."""
         tally, campaign = self.tally, self.campaign
         done = f"after {tally.runs:,} of {count(campaign.size, 'run')}"
-        if self.failed is not None and self.failed.judgement.fault in _WAITS and self.failed.record.unsimulated:
+        if self.failed is not None and self.failed.record.unsimulated and not _fails_at_any_speed(self.failed):
             outcome, used = Outcome.UNKNOWN, ", ".join(self.failed.record.unsimulated)
-            reason = f"a node does not answer, but it may wait for what the preload does not simulate: {used}"
+            reason = f"a run fails, but the cause may be what the preload does not simulate: {used}"
         elif self.failed is not None:
             outcome, reason = Outcome.VIOLATED, ""
             if cut or lost or stopped:
@@ -275,6 +273,13 @@ class _Tester:
         items = tuple(map(describe_item, plan.items))
         drawn = max(self.drawn, len(items))
         return ProgramRun(plan.seed, judgement, items, drawn, files_of(trial.record), stderr, self.repeats)
+
+
+def _fails_at_any_speed(trial: Trial) -> bool:
+    """Whether a run is wrong however long each wait takes: it deviates, or its history is not linearizable."""
+    workload, fault = find_workload(trial.job.plan.workload), trial.judgement.fault
+    must_be_linearizable = workload is not None and workload.level == "linearizable"
+    return fault.startswith("deviation") or (fault == "inconsistency" and must_be_linearizable)
 
 
 def _require_trial(answer: Trial | SpecError) -> Trial:

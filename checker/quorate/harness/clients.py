@@ -17,19 +17,18 @@ class Clients:
 
     def __init__(self, plan: Plan) -> None:
         self.history: list[Json] = []
-        self.has_higher_value = False  # whether a last write has needed a value above those of the plan
+        self.has_last_reads = False  # the history ends with them, so that they can show all of its changes
         self._plan, self._workload = plan, find_workload(plan.workload)
         self._waiting: dict[str, Request] = {}  # by client
         self._ids: dict[str, int] = {}  # the `msg_id` of each client's request
         self._sent: list[Request] = []  # as in the saved plan, which lacks the requests to nodes that were down
-        self._is_recording = True
         self._last_clients: set[str] = set()
         self._last_replies: dict[str, set[str]] = {}  # by node: ok, fail or info
 
     def send(self, request: Request, message: Message) -> None:
         self._sent.append(request)
         self._waiting[request.client], self._ids[request.client] = request, message.body["msg_id"]
-        if self._workload is not None and not request.action and self._is_recording:
+        if self._workload is not None and self._is_recorded(request):
             self.history.append(self._workload.invocation(request.client, request.body))
 
     def receive(self, node: str, message: Message) -> None:
@@ -43,10 +42,16 @@ class Clients:
                 raise ValueError(f"the reply must have the `msg_id` of its request, {number}, as `in_reply_to`")
         except ValueError as error:
             raise NodeFailed("output", node, f"{node} replies wrongly: {error}", message.line) from None
-        if self._is_recording:
+        if self._is_recorded(request):
             self.history.append(event)
         if request.client in self._last_clients:
             self._last_replies.setdefault(request.node, set()).add(event["type"])
+
+    def _is_recorded(self, request: Request) -> bool:
+        """Whether the history has a request. It lacks early reads, which a check of convergence takes for last ones."""
+        assert self._workload is not None
+        is_early_read = request.body["type"] == "read" and request.client not in self._last_clients
+        return not (request.action or self.has_last_reads or (is_early_read and self._workload.level == "eventual"))
 
     def give_up_calls(self, node: str) -> None:
         """Expect no reply to the calls of a node that has crashed."""
@@ -62,31 +67,27 @@ class Clients:
         """Return rounds of requests, of which the caller sends each before it asks for the next. Raises NodeFailed."""
         if self._workload is None:
             return
-        highest = max((int(each.client[1:]) for each in self._sent), default=0)
+        highest = max((int(each.client[1:]) for each in self._sent), default=1)
         clients = (f"c{number}" for number in itertools.count(max(1000, highest) + 1))
         named = [each.body["key"] for each in self._sent if "key" in each.body and not each.action]
         keys = {json.dumps(key): key for key in named}
         for body in [self._workload.last | {"key": key} for key in keys.values()] or [self._workload.last]:
-            yield from self._try_until_success(itertools.repeat(body), clients)
-        if self._workload.change is not None:
-            self._is_recording = False  # the history must end with reads that can show all of its changes
-            yield from self._try_until_success(map(self._workload.change, self._unused_values(highest)), clients)
-
-    def _unused_values(self, highest: int) -> Iterator[int]:
-        """Return values that no request has written. The low ones come first, because a spec can have a tight range."""
+            yield from self._try_until_success([body], clients)
+        self.has_last_reads = True
         written = [each.body.get(name) for each in self._sent for name in ("value", "to", "element", "message")]
-        yield from (value for value in range(1, highest + 1) if value not in written)
-        self.has_higher_value = True
-        yield from itertools.count(highest + 1)
+        unused = (value for value in range(1, highest + 1) if value not in written)  # a spec can have a tight range
+        if self._workload.change and (values := [*itertools.islice(unused, len(self._plan.servers))]):
+            yield from self._try_until_success([*map(self._workload.change, values)], clients)
 
-    def _try_until_success(self, bodies: Iterator[Json], clients: Iterator[str]) -> Iterator[list[Request]]:
+    def _try_until_success(self, bodies: list[Json], clients: Iterator[str]) -> Iterator[list[Request]]:
         """Each node must succeed. A linearizable service needs one success, and a reply from each node."""
         assert self._workload is not None
         servers, end = self._plan.servers, self._plan.seconds + self._plan.calm
+        body_of = dict(zip(servers, itertools.cycle(bodies)))
         silent = refusing = list(servers)
         self._last_clients, self._last_replies = set(), {}
         for _ in range(LAST_TRIES):
-            requests = {node: Request(end, node, next(clients), next(bodies)) for node in refusing}
+            requests = {node: Request(end, node, next(clients), body_of[node]) for node in refusing}
             self._last_clients.update(each.client for each in requests.values())
             yield list(requests.values())
             silent = [node for node in servers if node not in self._last_replies]

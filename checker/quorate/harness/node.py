@@ -173,9 +173,9 @@ def _is_too_deep(value: Any, levels: int) -> bool:
 
 
 def _is_exception(unhandled: Any) -> bool:
-    """Whether the member `unhandled` of a preload is null, or has a time and a description."""
+    """Whether the member `unhandled` of a preload is null, or has a time, a description and whether it is cancelled."""
     match unhandled:
-        case None | [int() | float(), str()]:
+        case None | [int() | float(), str(), bool()]:
             return True
         case _:
             return False

@@ -11,10 +11,6 @@ from quorate.harness.system import OTHER, Groups, is_client
 from quorate.harness.workloads import Json
 from quorate.language import ir
 
-_HIGHER_VALUE = (
-    "this comes after the last write, whose value can be above `--operations`; widen the ranges of the spec, or else "
-    "look for a bug with more `--seeds`"
-)
 _LATE = (
     "its node may handle a message later than it gets it; then give `received` in the glue: `quorate explain testing`"
 )
@@ -30,9 +26,8 @@ class Recording:
 
     `kinds` has the kind in the spec of each message, by its id, and `given_fields` the fields that all messages of
     a kind have had. `untraced` counts the messages between nodes that have no line, by their type. `first_guess` is
-    the first line of a restart whose messages another step may have sent, and `first_higher` the first line after a
-    last write with a value above those of the plan. `arrived` has the role and the kind of each message that has
-    reached a node with a handler for it.
+    the first line of a restart whose messages another step may have sent. `arrived` has the role and the kind of each
+    message that has reached a node with a handler for it.
     """
 
     message_names: Mapping[str, str]
@@ -42,7 +37,6 @@ class Recording:
     given_fields: dict[str, set[str]] = field(default_factory=dict)
     untraced: Counter[str] = field(default_factory=Counter)
     first_guess: int | None = None
-    first_higher: int | None = None
     arrived: set[tuple[str, str]] = field(default_factory=set)
 
     def kind_of(self, message: Json) -> str:
@@ -63,8 +57,6 @@ class Recording:
         """Return why a deviation in this line may be a fault of the recording; empty if it is one of the program."""
         if self.first_guess is not None and self.first_guess <= line:
             return _GUESSED_RESTART
-        if self.first_higher is not None and self.first_higher <= line:
-            return _HIGHER_VALUE
         return _LATE if self._may_answer_late(spec, line) else ""
 
     def _may_answer_late(self, spec: ir.Spec, line: int) -> bool:

@@ -94,6 +94,7 @@ class Record:
     plan: Plan
     trace: Recording
     history: list[Json]
+    has_last_reads: bool
     accepted_calls: int
     failure: NodeFailure | None
     stderr: Mapping[str, str]
@@ -120,7 +121,7 @@ class _Host:
     last_tick: float = 0.0
     ticks_at_once: int = 0
     unread_since: float | None = None  # since then, its program has had input that it has not read
-    unhandled: tuple[float, str] | None = None  # the time and the text of an exception that has ended a task
+    unhandled: tuple[float, str, bool] | None = None  # when and how a task has failed, and whether it is cancelled
 
 
 def simulate(spec: ir.Spec, program: Program, plan: Plan, until: float | None = None) -> Record:
@@ -183,8 +184,6 @@ class _Simulation:
                 self._check_exceptions_handled()
                 self.clients.check_calls_answered()
                 for requests in self.clients.last_requests():
-                    if self.clients.has_higher_value and self.trace.first_higher is None:
-                        self.trace.first_higher = len(self.trace.lines) + 1
                     for request in requests:
                         self._request(request)
                     self._advance(self.now + self.plan.calm / LAST_TRIES)
@@ -208,6 +207,7 @@ class _Simulation:
             ),
             self.trace,
             self.clients.history,
+            self.clients.has_last_reads,
             self.accepted_calls,
             failure,
             stderr={name: host.log.text for name, host in self.hosts.items()},
@@ -241,6 +241,9 @@ class _Simulation:
         end = self.now
         for host in self.hosts.values():
             while host.unhandled is not None and host.unhandled[0] <= end:
+                if self.now >= 2 * end and host.unhandled[2]:  # a request that is no longer needed, or a bug
+                    hint = "if you expect that, read its `exception()`"
+                    raise _LimitReached(f"{host.name} has only cancelled a task that had failed ({hint})")
                 if self.now >= 2 * end:
                     message = f"{host.name} never handles the exception that ended a task at {host.unhandled[0]:g} s"
                     raise NodeFailed("exception", host.name, message, host.unhandled[1])

@@ -123,8 +123,7 @@ def _without_crashes_from(first: Crash, plan: Plan) -> Plan:
 
 def _judge(subject: Subject, checker: RunChecker, job: Job, record: Record) -> Trial:
     workload = WORKLOADS[job.plan.workload or "lin-kv"]  # without one, there is no history
-    is_early = record.until is not None or record.failure is not None or record.overrun is not None
-    history = [] if is_early and workload.level == "eventual" else record.history
+    history = record.history if record.has_last_reads or workload.level != "eventual" else []
     try:
         judgement, checked = judge_run(
             checker, record.trace.lines, history, workload.model, workload.level, subject.directory

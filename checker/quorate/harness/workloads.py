@@ -73,13 +73,19 @@ def _draw_register_request(rng: random.Random, number: int) -> Json:
     return {**rng.choice([{"type": "read"}, {"type": "read"}, write, write, swap]), "key": 0}
 
 
+def _with_reads(draw: Callable[[random.Random, int], Json]) -> Callable[[random.Random, int], Json]:
+    """Return a `draw` of which each fourth request is a read. The last writes take the numbers of these reads."""
+    return lambda rng, number: _READ if number % 4 == 2 else draw(rng, number)
+
+
 def _counter(*amounts: int) -> Workload:
     members = {"add": {"delta"}, "read": set[str]()}
 
     def add(delta: int) -> Json:
         return {"type": "add", "delta": delta}
 
-    return Workload("counter", "eventual", members, lambda r, _: add(r.choice(amounts)), _READ, change=lambda _: add(1))
+    draw = _with_reads(lambda rng, _: add(rng.choice(amounts)))
+    return Workload("counter", "eventual", members, draw, _READ, change=lambda _: add(1))
 
 
 def _growing_set(add: str, member: str, result: str) -> Workload:
@@ -88,7 +94,7 @@ def _growing_set(add: str, member: str, result: str) -> Workload:
     def change(number: int) -> Json:
         return {"type": add, member: number}
 
-    return Workload("set", "eventual", members, lambda _, number: change(number), _READ, result, change)
+    return Workload("set", "eventual", members, _with_reads(lambda _, number: change(number)), _READ, result, change)
 
 
 _READ, _GENERATE = {"type": "read"}, {"type": "generate"}

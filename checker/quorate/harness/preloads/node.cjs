@@ -17,8 +17,9 @@ const { promisify } = require("node:util");
 
 const EPOCH_MS = 1_700_000_000_000; // `Date.now()` at the start of a run
 const MAX_DELAY_MS = 2 ** 31 - 1;
+const NAMES_OF_STDIN = [0, "/dev/stdin", "/dev/fd/0"];
 
-const stdin = Object.assign(new PassThrough(), { ref: () => stdin, unref: () => stdin });
+const stdin = Object.assign(new PassThrough(), { fd: 0, ref: () => stdin, unref: () => stdin });
 const pending = new Map(); // the timers by their ids, in the order in which they were set
 let lastId = 0;
 let now = 0; // in seconds
@@ -195,17 +196,24 @@ function watchUnsimulated(file) {
     if (file && !noted.has(what)) fs.appendFileSync(file, `${what}\n`);
     noted.add(what);
   };
-  const watch = (owner, names, what, before = () => {}) => {
+  const beforeCalls = (owner, names, before) => {
     for (const name of names) {
       owner[name] &&= new Proxy(owner[name], {
         apply(real, self, args) {
-          note(what ?? `\`${name}\``);
-          before(self);
+          before(name, self, args);
           return Reflect.apply(real, self, args);
         },
       });
     }
   };
+  const watch = (owner, names, what, change = () => {}) =>
+    beforeCalls(owner, names, (name, self) => {
+      note(what ?? `\`${name}\``);
+      change(self);
+    });
+  const noteStdin = (name, self, [source]) => NAMES_OF_STDIN.includes(source) && note("stdin as a file");
+  beforeCalls(fs, ["open", "read", "readFile"].flatMap((name) => [name, `${name}Sync`]), noteStdin);
+  beforeCalls(fs.promises, ["open", "readFile"], noteStdin);
   const [children, dgram, net] = ["child_process", "dgram", "net"].map((name) => require(`node:${name}`));
   const unref = (server) => server.unref(); // an open port would prevent `beforeExit`
   watch(net.Server.prototype, ["listen"], "sockets", unref);
@@ -221,12 +229,13 @@ function watchUnsimulated(file) {
   process.on("worker", () => note("worker threads"));
 }
 
+const { readSync } = fs; // before it is watched
 const chunk = Buffer.alloc(1 << 16);
 let unread = Buffer.alloc(0);
 
 function readInput() {
   while (!unread.includes("\n")) {
-    const size = fs.readSync(0, chunk);
+    const size = readSync(0, chunk);
     if (size === 0) process.exit(0);
     unread = Buffer.concat([unread, chunk.subarray(0, size)]);
   }

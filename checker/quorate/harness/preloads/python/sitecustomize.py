@@ -31,9 +31,6 @@ POLLS_TO_DETECT = 1000  # a program that polls this often within one input has a
 POLLS_OF_BUSY_LOOP = 16  # from then on, it pauses after this number of polls
 PAUSE_SECONDS = 0.05  # the length of this pause, unless a message arrives
 
-# A program can cancel requests that it no longer needs, of which some have failed. That does not handle these errors.
-MISTAKES = (ArithmeticError, AssertionError, AttributeError, LookupError, NameError, TypeError, ValueError)
-
 SELECTORS = ("Default", "Select", "Poll", "Epoll", "Kqueue")
 
 NOTES = os.environ.get("QUORATE_UNSIMULATED")  # the file for the names of what follows
@@ -50,6 +47,7 @@ UNSIMULATED_EVENTS = {
     **dict.fromkeys(("socket.bind", "socket.connect", "socket.sendto"), "sockets"),
     "_thread.start_new_thread": "`_thread`",
 }
+NAMES_OF_STDIN = ("0", "/dev/stdin", "/dev/fd/0")
 OTHER_EVENT_LOOPS = ("uvloop", "gevent", "eventlet", "trio")
 
 real_select, RealSelector = select.select, selectors.PollSelector
@@ -91,12 +89,13 @@ class Tasks:
     def __init__(self) -> None:
         self.watched: weakref.WeakKeyDictionary[Any, tuple[float, str] | None] = weakref.WeakKeyDictionary()
         self.kept: set[Any] = set()  # unlike `asyncio`, a pool does not report the exception of a dropped future
+        self.cancelled: set[Any] = set()  # after they had failed
 
-    def oldest_unhandled(self, now: float) -> tuple[float, str] | None:
-        """Return the time and the description of an exception."""
+    def oldest_unhandled(self, now: float) -> tuple[float, str, bool] | None:
+        """Return the time and the description of an exception, and whether its task was then cancelled."""
         if self.note_ended(now):
             gc.collect()  # `asyncio` then reports a task that the program cannot reach
-        return min(filter(None, self.watched.values()), default=None)
+        return min(((*each, task in self.cancelled) for task, each in self.watched.items() if each), default=None)
 
     def note_ended(self, now: float) -> bool:
         """Forget the tasks that need no handling, and return whether another one has failed."""
@@ -105,24 +104,35 @@ class Tasks:
             error = task.error if task in self.kept else task._exception
             is_unhandled = task._log_traceback and isinstance(error, Exception)  # a cancelled `gather` has another
             if not (task._state in ("PENDING", "RUNNING") or is_unhandled):
-                del self.watched[task]
-                self.kept.discard(task)
+                self.forget(task)
             elif is_unhandled and failure is None:
                 self.watched[task] = now, describe_exception(error)
                 has_failed = True
         return has_failed
 
-    def watching(self, create: Callable[..., Any]) -> Callable[..., Any]:
-        def create_and_watch(*arguments: Any, **options: Any) -> Any:
-            task = create(*arguments, **options)
-            self.watched[task] = None
-            return task
+    def forget(self, task: Any) -> None:
+        self.watched.pop(task, None)
+        self.kept.discard(task)
+        self.cancelled.discard(task)
 
-        return create_and_watch
+    def watched_subclass(self, base: Any) -> Any:
+        """Return a subclass of a task or future, whose instances are watched and keep their exception in `cancel`."""
+
+        def initialise(task: Any, *arguments: Any, **options: Any) -> None:
+            base.__init__(task, *arguments, **options)
+            self.watched[task] = None
+
+        def cancel(task: Any, *arguments: Any, **options: Any) -> Any:
+            if not task._log_traceback:
+                return base.cancel(task, *arguments, **options)
+            self.cancelled.add(task)
+            return False
+
+        return type(base.__name__, (base,), {"__init__": initialise, "cancel": cancel})
 
     def watch_asyncio(self, asyncio: Any) -> None:
-        loop, report = asyncio.BaseEventLoop, asyncio.BaseEventLoop.default_exception_handler
-        wrap = self.watching(asyncio.wrap_future)
+        report, real_gather = asyncio.BaseEventLoop.default_exception_handler, asyncio.gather
+        task_class, future_class = self.watched_subclass(asyncio.Task), self.watched_subclass(asyncio.Future)
 
         def report_and_exit(self: Any, context: dict[str, Any]) -> None:
             report(self, context)
@@ -130,31 +140,34 @@ class Tasks:
             if isinstance(error, Exception) and error.__traceback__:  # one that was only set has ended nothing
                 exit_with_error()
 
-        class Task(asyncio.Task):  # type: ignore[misc]
-            def cancel(self, msg: object = None) -> bool:
-                return not isinstance(self._exception, MISTAKES) and super().cancel(msg)
+        def gather(*awaitables: Any, **options: Any) -> Any:
+            future = real_gather(*awaitables, **options)
+            self.watched[future] = None
+            return future
 
-        def wrap_future(future: Any, **options: Any) -> Any:
-            self.watched.pop(future, None)  # the new future takes its place, and the program may cancel that
-            self.kept.discard(future)
-            return wrap(future, **options)
+        def wrap_future(future: Any, *, loop: Any = None) -> Any:
+            if asyncio.isfuture(future):
+                return future
+            self.forget(future)  # the new future takes its place, and the program may cancel that
+            asyncio.futures._chain_future(future, wrapper := future_class(loop=loop))
+            return wrapper
 
-        loop.default_exception_handler = report_and_exit
-        loop.create_task = self.watching(loop.create_task)
+        asyncio.BaseEventLoop.default_exception_handler = report_and_exit
+        asyncio.Task = asyncio.tasks.Task = task_class
+        asyncio.eager_task_factory = asyncio.create_eager_task_factory(task_class)
+        asyncio.gather = gather
         asyncio.wrap_future = asyncio.futures.wrap_future = wrap_future
-        asyncio.gather = self.watching(asyncio.gather)
-        asyncio.run_coroutine_threadsafe = self.keeping(asyncio.run_coroutine_threadsafe)
-        asyncio.tasks.Task = Task
+        asyncio.run_coroutine_threadsafe = self.wrap_to_keep_futures(asyncio.run_coroutine_threadsafe)
         asyncio.tasks._log_on_exception = lambda _: None  # `shield` of Python 3.14 reports what is handled later
 
     def watch_pools(self, pools: Any) -> None:
-        pools.ThreadPoolExecutor.submit = self.keeping(pools.ThreadPoolExecutor.submit)
+        pools.ThreadPoolExecutor.submit = self.wrap_to_keep_futures(pools.ThreadPoolExecutor.submit)
 
-    def keeping(self, create: Callable[..., Any]) -> Callable[..., Any]:
-        """Like `watching`, for a function that returns a future of `concurrent.futures`."""
+    def wrap_to_keep_futures(self, create: Callable[..., Any]) -> Callable[..., Any]:
+        """Return a function like `create`, whose futures of `concurrent.futures` are watched and kept."""
         import concurrent.futures
 
-        class Future(concurrent.futures.Future[Any]):
+        class Future(self.watched_subclass(concurrent.futures.Future)):  # type: ignore[misc]
             """Has `_log_traceback` as in `asyncio`: it is true until something reads the exception."""
 
             @property
@@ -168,9 +181,10 @@ class Tasks:
                 self._log_traceback = isinstance(error, Exception)
 
         def create_and_keep(*arguments: Any, **options: Any) -> Any:
-            future = self.watching(create)(*arguments, **options)
+            future = create(*arguments, **options)
             error, future.__class__ = future._exception, Future
             future._exception = error
+            self.watched[future] = None
             self.kept.add(future)
             return future
 
@@ -424,7 +438,11 @@ def replace_threads(scheduler: Scheduler) -> None:
         if arguments.exc_type is not SystemExit:  # otherwise the node would go on without this thread, and pass
             exit_with_error()
 
-    threading.excepthook = report_and_exit
+    def report_main_and_exit(*exception: Any) -> None:
+        sys.__excepthook__(*exception)
+        exit_with_error()
+
+    threading.excepthook, sys.excepthook = report_and_exit, report_main_and_exit
     vars(threading).update(_start_joinable_thread=start, _thread_shutdown=join_all)
     threading.Thread.is_alive, threading.Thread.join = is_alive, join  # type: ignore[assignment, method-assign]
 
@@ -437,7 +455,7 @@ def note_unsimulated(what: str, noted: set[str] = set()) -> None:  # noqa: B006
             print(what, file=file)
 
 
-def noting(what: str, function: Callable[..., Any]) -> Callable[..., Any]:
+def wrap_to_note_use(what: str, function: Callable[..., Any]) -> Callable[..., Any]:
     def note_and_call(*arguments: Any, **options: Any) -> Any:
         note_unsimulated(what)
         return function(*arguments, **options)
@@ -449,6 +467,8 @@ def watch_unsimulated() -> None:
     def audit(event: str, arguments: tuple[Any, ...]) -> None:
         if event in UNSIMULATED_EVENTS:
             note_unsimulated(UNSIMULATED_EVENTS[event])
+        elif event == "open" and str(arguments[0]) in NAMES_OF_STDIN:
+            note_unsimulated("stdin as a file")
         elif event == "import" and (package := arguments[0].partition(".")[0]) in OTHER_EVENT_LOOPS:
             note_unsimulated(f"`{package}`")
 
@@ -460,7 +480,7 @@ def watch_unsimulated() -> None:
 def watch_functions(module: Any) -> None:
     for name in UNSIMULATED_FUNCTIONS[module.__name__]:
         if hasattr(module, name):
-            setattr(module, name, noting(f"`{module.__name__}.{name}`", getattr(module, name)))
+            setattr(module, name, wrap_to_note_use(f"`{module.__name__}.{name}`", getattr(module, name)))
 
 
 def seed_randomness(seed: str) -> None:
@@ -483,13 +503,14 @@ if __name__ == "sitecustomize":
     _scheduler = Scheduler()
     for _replace in (replace_clocks, replace_calendars, replace_input, replace_locks, replace_threads):
         _replace(_scheduler)
+    _noted_selector = wrap_to_note_use("`multiprocessing`", RealSelector)
     _changes: dict[str, Callable[[Any], None]] = {
         **dict.fromkeys(UNSIMULATED_FUNCTIONS, watch_functions),
         "asyncio": _scheduler.tasks.watch_asyncio,
         "concurrent.futures.thread": _scheduler.tasks.watch_pools,
         # A child process needs real time, so a node that waits for it is not idle.
         "subprocess": lambda module: setattr(module, "_PopenSelector", RealSelector),
-        "multiprocessing.connection": lambda m: setattr(m, "_WaitSelector", noting("`multiprocessing`", RealSelector)),
+        "multiprocessing.connection": lambda module: setattr(module, "_WaitSelector", _noted_selector),
     }
     sys.meta_path.insert(0, ImportHooks(_changes))
     watch_unsimulated()
