@@ -136,7 +136,7 @@ def tested(monkeypatch):
     return lambda command, **options: campaign.run_campaign(spec, command, HarnessOptions(**ONCE | options))
 
 
-@pytest.mark.parametrize(("limit", "value"), [("MAX_MESSAGES", 100), ("MAX_TICKS", 100), ("MAX_BYTES", 10_000)])
+@pytest.mark.parametrize(("limit", "value"), [("MAX_MESSAGES", 100), ("MAX_TICKS", 100), ("MAX_BYTES", 8000)])
 def test_runs_that_reach_a_limit_are_shortened(tested, monkeypatch, limit, value):
     monkeypatch.setattr(simulation, limit, value)
     verdict = tested(python(BEATS), seeds=2, without=("crash", "duplication"))
