@@ -65,6 +65,9 @@ def check_nodes(spec: ir.Spec, groups: Groups) -> None:
     """Raise SpecError (Q1400) unless these nodes can run the spec."""
     if any(network.synchronous for network in spec.networks):
         raise option_error("`test` cannot run a synchronous network", "record the program, and use `quorate conform`")
+    if spec.processes:
+        message = "`test` cannot run a spec with processes, because it controls messages, and not calls"
+        raise option_error(message, "record the program, and use `quorate conform`")
     if any(may_start_with_messages(spec, each) for each in spec.variables if each.holds_messages):
         raise option_error("`test` cannot run a spec in which `initially` sends", "let a first step of a node send")
     if not groups:

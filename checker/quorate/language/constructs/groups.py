@@ -163,8 +163,8 @@ ROUNDS = constructs_of(ir.Network, "synchronous") | constructs_of(ir.VariableDec
 """A synchronous network."""
 
 FAULTS = constructs_of(ir.VariableDecl, kind="fault cut")
-FAULTS |= constructs_of(ir.ActionDecl, "one_at_a_time", kind="crash stop lie partition heal")
-"""Faults of nodes and links."""
+FAULTS |= constructs_of(ir.ActionDecl, "one_at_a_time is_fault", kind="crash stop lie partition heal")
+"""Faults of nodes, links and calls."""
 
 DISKS = constructs_of(ir.VariableDecl, "copy_of", kind="synced queued") | constructs_of(ir.ActionDecl, "interrupts")
 """Buffered fields, messages that wait for a sync, and crashes within a step."""

@@ -72,8 +72,13 @@ def _resolve_variable(ex: Expressions, word: s.Word, scope: Scope, after: bool) 
         bound = scope.names[word.text]
         if bound.expr is None:
             raise ElaborationFailed
+        if bound.variable is not None:
+            ex.symbols.uses.record_local(word, bound.span, None)
+            return _thread_variable_target(word.span, bound.variable, bound.expr)
         note = ("it is bound here", bound.span)
         hint = "only state variables can be assigned; bind a new name with `let`"
+        if scope.role is not None and any(head.role == scope.role.name for head in ex.symbols.processes.values()):
+            hint += f", or begin a process with `volatile {word.text}: … = …`"
         ex.report.error("Q0408", f"`{word.text}` cannot be assigned to", word.span, hint, note)
     symbol = ex.symbols.resolve(word, scope.role)
     match symbol:
@@ -93,6 +98,16 @@ def _resolve_variable(ex: Expressions, word: s.Word, scope: Scope, after: bool) 
             _report_no_variable(ex, word, symbol.span)
 
 
+def _thread_variable_target(span: Span, decl: ir.VariableDecl, value: ir.Expr) -> AssignmentTarget:
+    """The variable of a thread, whose `value` selects the node and then each parameter of the process."""
+    steps: list[tuple[Span, ir.Expr, ir.Expr | str]] = []
+    part, type_ = value, decl.type
+    while isinstance(part, ir.At) and isinstance(type_, t.Map):
+        steps.insert(0, (span, part.operand, part.key))
+        part, type_ = part.operand, type_.value
+    return AssignmentTarget(decl, type_, replace(value, span=span), tuple(steps))
+
+
 def _report_no_variable(ex: Expressions, word: s.Word, declared: Span) -> NoReturn:
     hint, note = "only state variables can be assigned", ("it is declared here", declared)
     ex.report.error("Q0408", f"`{word.text}` cannot be assigned to", word.span, hint, note)
@@ -104,6 +119,9 @@ def _check_assignable(ex: Expressions, decl: ir.VariableDecl, span: Span, after:
     if decl.kind == "fault":
         hint = "the fault `stop` sets it, in a step that is always enabled"
         ex.report.error("Q0408", f"`{short}` cannot be assigned to", span, hint, note)
+    if decl.name in ex.symbols.processes:
+        hint = "only the thread itself changes its position and its variables"
+        ex.report.error("Q0408", f"the process `{short}` cannot be assigned to", span, hint, note)
     if after and decl.kind != "ghost":
         hint = f"an `after` block can assign only `ghost` variables; assign `{short}` in the action"
         ex.report.error("Q0412", f"`{short}` is not a ghost variable", span, hint, note)

@@ -13,6 +13,7 @@ from typing import Literal, NoReturn
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.expressions import Totality
+from quorate.language.elaborate.processes.heads import ProcessHead
 from quorate.language.name_uses import Alternatives, NameUses
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.habits import Habit, add_habit_advice
@@ -155,7 +156,7 @@ class Procedure:
     """A procedure, elaborated at its first use.
 
     `guard` is the position of a `require` or `pick` in it or in a procedure that it calls. `syncs` is true if one of
-    them has a `sync`.
+    them has a `sync`. `is_inlined`: some use has a copy of its statements, because it has a `result` or pauses.
     """
 
     qualified: str
@@ -167,8 +168,23 @@ class Procedure:
     depth: int = 0
     guard: Span | None = None
     syncs: bool = False
+    result: t.Type | None = None
+    is_inlined: bool = False
     is_in_progress: bool = False
     failed: bool = False
+
+
+@frozen
+class LateKind:
+    """A kind of messages for the late requests of a procedure."""
+
+    procedure: Procedure
+    message: ir.MessageDecl
+
+    def has_name(self, word: s.Word) -> bool:
+        """Whether a word after `flying` can mean this kind. In a component, it may lack the qualifier."""
+        names = (self.procedure.item.name.text, self.procedure.qualified)
+        return word.text in names or word.span.source.qualifier + word.text in names
 
 
 @dataclass
@@ -177,7 +193,7 @@ class StateAccesses:
 
     `nodes`: state of a node other than `self`; `outside`: state outside of roles, except for a read of `shared` state;
     `sent`: messages sent; `flying`: messages in transit; `links`: connectivity; `ghost`: ghost state;
-    `state`: any state.
+    `internal`: what a thread keeps only for its later steps; `state`: any state.
     """
 
     nodes: Access | None = None
@@ -187,6 +203,7 @@ class StateAccesses:
     flying: Access | None = None
     links: Access | None = None
     ghost: Access | None = None
+    internal: Access | None = None
     state: Access | None = None
 
     @property
@@ -195,7 +212,9 @@ class StateAccesses:
         return any((self.nodes, self.outside, self.shared, self.sent, self.flying, self.links, self.ghost))
 
     def record_access(
-        self, what: Literal["nodes", "outside", "shared", "sent", "flying", "links", "ghost", "state"], at: Span
+        self,
+        what: Literal["nodes", "outside", "shared", "sent", "flying", "links", "ghost", "internal", "state"],
+        at: Span,
     ) -> None:
         """Record an access, if it is the first of its kind."""
         if getattr(self, what) is None:
@@ -291,6 +310,13 @@ class Symbols:
     links: dict[tuple[NodeType, NodeType], tuple[ir.VariableDecl, ...]] = field(default_factory=dict)
     # kinds of messages that some formula mentions with `sent`
     kinds_read_as_sent: frozenset[str] = frozenset()
+    words_read_as_sent: tuple[s.Word, ...] = ()
+    # the kinds of messages that are late requests, by name
+    late_kinds: dict[str, LateKind] = field(default_factory=dict)
+    # by qualified name: processes, the variables of their threads, and the first pause of procedures
+    processes: dict[str, ProcessHead] = field(default_factory=dict)
+    thread_variables: dict[str, ir.VariableDecl] = field(default_factory=dict)
+    first_pauses: dict[str, s.Tree | None] = field(default_factory=dict)
     # kinds of messages for which one lie at a time is enough: only handlers see them, and nothing else sends a lie
     only_handled: frozenset[str] = frozenset()
     # kinds of messages that some role handles
@@ -351,9 +377,21 @@ class Symbols:
 
     def procedure(self, qualified: str) -> ir.ProcedureDecl:
         """The declared procedure that a typed statement calls."""
+        decl = self.procedure_symbol(qualified).decl
+        assert decl is not None
+        return decl
+
+    def procedure_symbol(self, qualified: str) -> Procedure:
         found = self._lookup_qualified(qualified)
-        assert isinstance(found, Procedure) and found.decl is not None
-        return found.decl
+        assert isinstance(found, Procedure)
+        return found
+
+    def report_internal_access(self, access: Access | None) -> None:
+        """Report a use of a thread's local, or of the requests that were ever late, outside of lemmas and proofs."""
+        if access is not None:
+            message = "only lemmas and proofs can use this, because it is forgotten when no step needs it any more"
+            hint = "declare a variable with `volatile` in the first lines of the process, or use ghost state"
+            self.report.add("Q0477", message, access.at, hint, *access.notes)
 
     def _lookup_qualified(self, qualified: str) -> Symbol:
         role, _, name = qualified.rpartition(".")
@@ -520,10 +558,11 @@ COUNTERS = ("crashes", "timeouts", "partitions")
 
 @frozen
 class BoundName:
-    """The value of a bound name, or None if its elaboration failed."""
+    """The value of a bound name, or None if its elaboration failed. The name of a thread's `variable` is assignable."""
 
     expr: ir.Expr | None
     span: Span
+    variable: ir.VariableDecl | None = None
 
 
 @frozen

@@ -387,7 +387,8 @@ class Declarations:
         handlers = [m for role in self._items_of_kind(s.RoleItem) for m in role.members if isinstance(m, s.HandlerItem)]
         symbols.handled = frozenset(h.message.text for h in handlers)
         trees = [tree for tree in s.walk(self.items) if isinstance(tree, s.Sent | s.SentDomain)]
-        symbols.kinds_read_as_sent = frozenset(tree.message.text for tree in trees if not tree.flying)
+        symbols.words_read_as_sent = tuple(tree.message for tree in trees if not tree.flying)
+        symbols.kinds_read_as_sent = frozenset(word.text for word in symbols.words_read_as_sent)
         symbols.only_handled = self._find_only_handled_kinds()
         enter_networks(self.expressions, [*self._items_of_kind(s.NetworkItem)], for_proofs=self.force_set)
 

@@ -55,9 +55,9 @@ class StepFairness:
 
     def check_may_be_fair(self, action: ir.ActionDecl, span: Span) -> None:
         """Report a step to which a line at `span` cannot give fairness."""
-        if action.kind in ("crash", "stop", "lie", "lose", "partition"):
+        if action.kind in ("crash", "stop", "lie", "lose", "partition") or action.is_fault:
             hint = "delete the line: a fault may happen, but never has to"
-            self.symbols.report.error("Q0426", f"`{action.qualified}` is a fault, which cannot be fair", span, hint)
+            self.symbols.report.error("Q0426", f"`{action.family_name}` is a fault, which cannot be fair", span, hint)
 
     def add_condition(self, action: ir.ActionDecl, fairness: ir.Fairness) -> ir.ActionDecl:
         """The step with one more condition. Its own comes before those of choices."""
@@ -88,6 +88,7 @@ class StepFairness:
         where: ir.Expr | None = None
         with self.symbols.report.continue_after_failure():
             where = self.expressions.check_optional_boolean(tree, own)
+        self.symbols.report_internal_access(own.reads.internal)
         if (ghost := own.reads.ghost) is not None:
             hint = "use a `state` variable, or a field of a role"
             self.symbols.report.add("Q0404", f"{subject} cannot depend on ghost state", ghost.at, hint, *ghost.notes)

@@ -144,9 +144,21 @@ def elaborate_send(ex: Expressions, tree: s.ForallStatement, line: s.SendStateme
     found: list[ir.Statement] = []
     for statement in statements:
         assert isinstance(statement, ir.Assign)
-        value = _network_value_after_all_choices(ex, names, *_evaluate_where_first(ex, where, statement), line)
+        value = _network_value_after_all_choices(ex, names, *_evaluate_where_first(ex, where, statement), line.span)
         found.append(replace(statement, value=with_fresh_uids(value), span=tree.span))
     return found
+
+
+def send_for_all_choices(
+    ex: Expressions, binders: Sequence[ir.Binder], where: ir.Expr, sending: Sequence[ir.Statement]
+) -> list[ir.Statement]:
+    """The generated statements that send one message, each changed to do so for all choices of the binders."""
+    names = Iteration(tuple(binders), {}, tuple(binders), Scope())
+    changes = (statement for statement in sending if isinstance(statement, ir.Assign))
+    return [
+        replace(one, value=with_fresh_uids(_network_value_after_all_choices(ex, names, where, one, one.span)))
+        for one in changes
+    ]
 
 
 def _evaluate_where_first(ex: Expressions, where: ir.Expr | None, one: ir.Assign) -> tuple[ir.Expr | None, ir.Assign]:
@@ -169,7 +181,7 @@ def _evaluate_where_first(ex: Expressions, where: ir.Expr | None, one: ir.Assign
 
 
 def _network_value_after_all_choices(
-    ex: Expressions, names: Iteration, where: ir.Expr | None, one: ir.Assign, line: s.SendStatement
+    ex: Expressions, names: Iteration, where: ir.Expr | None, one: ir.Assign, line: Span
 ) -> ir.Expr:
     """The value of a set, a bag or the queues after the change for each choice."""
     where, value = where and names.substitute_items(ex, where), names.substitute_items(ex, one.value)
@@ -204,7 +216,7 @@ def _network_value_after_all_choices(
     return repeated(names.binders, before)
 
 
-def _check_fifo_order(ex: Expressions, names: Iteration, queues: ir.Expr, line: s.SendStatement) -> None:
+def _check_fifo_order(ex: Expressions, names: Iteration, queues: ir.Expr, line: Span) -> None:
     """Report a name without an order whose choices can send on one channel."""
     message = next(part.message for part in subterms(queues) if isinstance(part, ir.Enqueue))
     assert isinstance(message, ir.Construct)
@@ -213,4 +225,4 @@ def _check_fifo_order(ex: Expressions, names: Iteration, queues: ir.Expr, line: 
         if not has_order(binder) and binder.uid not in ends:
             what = f"the messages for the choices of `{binder.name}` have no order, but the network is `fifo`"
             hint = "choose from a sequence, a range or an order, or send one message for each sender or receiver"
-            ex.report.error("Q0305", what, line.span, hint)
+            ex.report.error("Q0305", what, line, hint)

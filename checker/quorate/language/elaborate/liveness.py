@@ -1,6 +1,6 @@
 """Elaboration of liveness properties, their proofs, and the fairness of steps that are declared elsewhere."""
 
-from collections.abc import Container, Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import count
 from typing import Literal
@@ -12,6 +12,7 @@ from quorate.language.elaborate.context import ElaborationFailed, Scope, StateAc
 from quorate.language.elaborate.formulas.arguments import Arguments
 from quorate.language.elaborate.formulas.binders import bind_all, item_type
 from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.elaborate.processes.step_names import StepFamily
 from quorate.language.elaborate.properties import is_liveness_proof
 from quorate.language.elaborate.steps import Steps, parameter_scope, qualified_step_name
 from quorate.language.elaborate.system.step_patterns import StepPatterns
@@ -114,12 +115,17 @@ class LivenessProperties:
                 hint = "declare a step with `timeout`, or name an action: `assuming slow tick`"
                 report.error("Q0436", "the spec has no timeouts", line.step[0].span, hint)
         else:
-            actions = [self.steps.actions[self.steps.resolve_step(line.step, "assuming slow", self.steps.positions)]]
+            actions = [self.steps.resolve_head(line.step, "assuming slow")]
             scope = parameter_scope(self.expressions, actions[0], line.names or (), line.span)
             if actions[0].kind not in ("action", "timeout", "on"):
                 hint = f"if it must end, write `assuming no {name}`"
                 report.error("Q0436", f"`{name}` is a fault, which cannot be slow", line.span, hint)
         condition = None if line.condition is None else self._elaborate_formula(line.condition, scope)
+        if (family := self.steps.families.get(name)) is not None:
+            actions = [action for action in self.steps.actions if action.qualified in family.members]
+            return [
+                ir.SlowStep(a.qualified, condition and family.formula_for(a, condition), line.span) for a in actions
+            ]
         return [ir.SlowStep(action.qualified, condition, line.span) for action in actions]
 
     def _elaborate_clause(self, tree: s.TemporalClause) -> tuple[ir.LeadsTo, Scope]:
@@ -169,9 +175,10 @@ class LivenessProperties:
             return self._elaborate_formula(tree.premise, replace(scope, old=True))
         return build.boolean(True, tree.span) if tree.operator in ("always eventually", "eventually always") else None
 
-    def _elaborate_formula(self, tree: s.ExprTree, scope: Scope) -> ir.Expr:
+    def _elaborate_formula(self, tree: s.ExprTree, scope: Scope, *, in_proof: bool = False) -> ir.Expr:
         own = replace(scope, reads=StateAccesses())
         found = self.expressions.check_boolean(tree, own)
+        self.symbols.report_internal_access(None if in_proof else own.reads.internal)
         self._report_ghost_reads(own)
         return found
 
@@ -235,7 +242,7 @@ class LivenessProperties:
                 return replace(ranking, sets=tuple(sets))
             case s.WhileLine(span, condition):
                 self._check_once(span, "while", ranking.condition)
-                return replace(ranking, condition=self._elaborate_formula(condition, scope))
+                return replace(ranking, condition=self._elaborate_formula(condition, scope, in_proof=True))
             case s.LeastLine():
                 return replace(ranking, least=(*ranking.least, self._elaborate_least(line, scope)))
             case s.ByStrongLine(span):
@@ -281,7 +288,10 @@ class LivenessProperties:
 
     def _elaborate_by_strong(self, line: s.ByStrongLine, scope: Scope) -> ir.StrongStep:
         own = replace(scope, reads=StateAccesses())
-        action = self.steps.actions[self.steps.resolve_step(line.step, "by strong", self.steps.positions)]
+        action = self.steps.resolve_head(line.step, "by strong")
+        if action.qualified in self.steps.families:
+            message = f"`by strong` needs one step, and `{action.qualified}` stands for those of a process"
+            self.symbols.report.error("Q0425", message, line.span, "use `decreases`")
         source = self._resolve_property(line.source)
         parameters = action.parameters
         given = Arguments(self.expressions, action.qualified, line.arguments, line.span).match_to_parameters(parameters)
@@ -311,7 +321,7 @@ class LivenessProperties:
         networks = ((name, self.symbols.network_of(name)) for name in self.symbols.messages)
         lost = {f"lose {name}" for name, its in networks if its.abstract or (its.fair and name in self.symbols.handled)}
         patterns = StepPatterns(self.expressions, self.steps, found)
-        numbers = count()
+        numbers, named = count(), self.steps.heads(actions)
         groups = self._step_groups(found)
         of_groups: list[tuple[list[str], ir.Fairness]] = []
         for item in self.items:
@@ -323,26 +333,29 @@ class LivenessProperties:
                     case s.FairItem(_, _, (word,)) if word.text in groups and not self._names_step((word,), found):
                         own = [name for name in groups[word.text] if self.steps.covers(item.span, found[name])]
                         of_groups.append((own, self._elaborate_group_fairness(item, groups[word.text])))
+                    case s.FairItem(_, _, target) if family := self.steps.families.get(qualified_step_name(target)):
+                        self.symbols.uses.record_step_name(target)
+                        found |= self._apply_fair_line_to_family(item, family, found, numbers)
                     case s.FairItem(_, _, target):
                         if qualified_step_name(target) not in found:
-                            self.steps.fail_unknown_step(target, "fair", [*found, *filter(groups.get, groups)])
+                            self.steps.fail_unknown_step(target, "fair", [*named, *filter(groups.get, groups)])
                         action = self._apply_fair_line(item, self.steps.resolve_step(target, "fair", found))
                         found[action.qualified] = action
                     case s.LivenessItem(_, _, lines):
                         for step in (line.step for line in lines if isinstance(line, s.AssumingNoLine)):
-                            if qualified_step_name(step) not in {*found, *lost}:
-                                self.steps.fail_unknown_step(step, "assuming no", [*found])
+                            if qualified_step_name(step) not in {*named, *lost}:
+                                self.steps.fail_unknown_step(step, "assuming no", [*named])
                             self.symbols.uses.record_step_name(step)
         for group, fairness in sorted(of_groups, key=lambda each: each[1].strength == "weak"):  # the stronger line wins
             found |= {name: self.steps.fairness.with_group_fairness(found[name], fairness) for name in group}
         found = {name: self.steps.fairness.with_network_fairness(action) for name, action in found.items()}
         self._check_strong_steps(found)
         for i, property_ in enumerate(self.declared):
-            within = [a.qualified for a in actions if a.interrupts and a.family_name in property_.excluded]
+            within = [a.qualified for a in actions if not _other_names(a).isdisjoint(property_.excluded)]
             with self.symbols.report.continue_after_failure():
                 clauses = tuple(self._with_taken_steps(clause, patterns) for clause in property_.clauses)
                 recurring = tuple(self._with_taken_steps(each, patterns) for each in property_.recurring)
-                excluded = (*property_.excluded, *within)
+                excluded = (*(name for name in property_.excluded if name not in self.steps.families), *within)
                 stated = replace(property_, clauses=clauses, excluded=excluded, recurring=recurring)
                 self.declared[i] = replace(stated, unawaited=self._unawaited_steps(property_, found.values()))
         return tuple(found.values())
@@ -361,9 +374,15 @@ class LivenessProperties:
 
     def _step_groups(self, actions: Mapping[str, ir.ActionDecl]) -> dict[str, list[str]]:
         """The steps that `handlers` and each role stand for after `fair`."""
-        steps = [action for action in actions.values() if action.kind in ("action", "timeout", "on")]
+        own = (each for each in actions.values() if each.kind in ("action", "timeout", "on") and not each.is_fault)
+        steps = [each for each in own if each.process_step is None or each.process_step.kind != "late"]
         groups = {_HANDLERS: [action.qualified for action in steps if action.kind == "on"]}
-        return groups | {role: [each.qualified for each in steps if each.role == role] for role in self.symbols.roles}
+        return groups | {role: [a.qualified for a in steps if self._role_of(a) == role] for role in self.symbols.roles}
+
+    def _role_of(self, action: ir.ActionDecl) -> str | None:
+        """The role that takes a step, or whose thread has called it."""
+        process = action.process_step and action.process_step.process
+        return self.symbols.processes[process].role if process else action.role
 
     def _names_step(self, words: tuple[s.Word, ...], steps: Container[str]) -> bool:
         """Whether a step takes the word for a group, such as `handlers`. It cannot take it from a component."""
@@ -387,16 +406,35 @@ class LivenessProperties:
         return self.steps.fairness.elaborate_declaration(item, Scope())
 
     def _apply_fair_line(self, item: s.FairItem, action: ir.ActionDecl) -> ir.ActionDecl:
-        report, span = self.symbols.report, item.target[0].span.to(item.target[-1].span)
+        span = item.target[0].span.to(item.target[-1].span)
         self.steps.fairness.check_may_be_fair(action, span)
         self.steps.fairness.check_not_already_fair(action, span)
+        return self.steps.fairness.add_condition(action, self._elaborate_fair_line(item, action))
+
+    def _apply_fair_line_to_family(
+        self, item: s.FairItem, family: StepFamily, actions: Mapping[str, ir.ActionDecl], numbers: Iterator[int]
+    ) -> Iterator[tuple[str, ir.ActionDecl]]:
+        """Make each step of a name fair, except for faults. One that is fair through another name keeps that too."""
+        members = [actions[name] for name in (*family.members, *family.calls) if not actions[name].is_fault]
+        if not members:
+            self.steps.fairness.check_may_be_fair(replace(family.head, is_fault=True), item.span)
+        declared = self._elaborate_fair_line(item, family.head)
+        for action in members:
+            fairness = family.fairness_for(action, declared)
+            if action.is_fair_alone:
+                alone = ir.FairChoice((action.qualified,), tuple(range(len(action.parameters))), next(numbers))
+                fairness = replace(fairness, choice=alone)
+            yield action.qualified, self.steps.fairness.add_condition(action, fairness)
+
+    def _elaborate_fair_line(self, item: s.FairItem, action: ir.ActionDecl) -> ir.Fairness:
+        report, span = self.symbols.report, item.target[0].span.to(item.target[-1].span)
         scope = parameter_scope(self.expressions, action, item.names, item.span)
         links = len(self.symbols.links)
         fairness = self.steps.fairness.elaborate_declaration(item, scope)
         if len(self.symbols.links) > links:  # the steps that change the state of links are complete
             hint = "write `fair where …` as the first line of the step"
             report.error("Q0423", "the condition of this declaration cannot use `reaches`", span, hint)
-        return self.steps.fairness.add_condition(action, fairness)
+        return fairness
 
     def _check_strong_steps(self, actions: dict[str, ir.ActionDecl]) -> None:
         """Report proofs by the strong fairness of a step that is not strongly fair."""
@@ -408,6 +446,12 @@ class LivenessProperties:
                 hint = "write `strongly fair` as the first line of this step"
                 note = ("the step is declared here", actions[strong.action].span)
                 self.symbols.report.add("Q0425", message, strong.span, hint, note)
+
+
+def _other_names(action: ir.ActionDecl) -> set[str]:
+    """The names after `assuming no` that exclude a part of a step or process. A timeout that crashes has both."""
+    names = {action.family_name} if action.interrupts or action.process_step else set()
+    return names | {action.process_step.name} if action.process_step and action.interrupts == "timeout" else names
 
 
 def _reject_number(ex: Expressions, found: ir.Expr) -> None:

@@ -51,6 +51,8 @@ class Properties:
         for clause in item.clauses:
             with report.continue_after_failure():
                 clauses.append(self.expressions.check_boolean(clause, scope))
+        if item.kind != "lemma":
+            self.symbols.report_internal_access(scope.reads.internal)
         state, ghost = scope.reads.state, scope.reads.ghost
         if item.kind == "assume" and state is not None:
             hint = "declare conditions on the state as an `invariant`"

@@ -33,6 +33,8 @@ from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.typing_rules import apply_typing_rule
 from quorate.language.elaborate.instances import elaborate_instances
 from quorate.language.elaborate.liveness import LivenessProperties
+from quorate.language.elaborate.processes.bodies import ControlFlow
+from quorate.language.elaborate.processes.declarations import Processes
 from quorate.language.elaborate.proofs.proof_items import Proofs
 from quorate.language.elaborate.properties import Properties
 from quorate.language.elaborate.statements import BodyElaborator, BodyKind
@@ -131,9 +133,10 @@ class _Elaborator:
             uses=uses,
         )
         self.expressions = Expressions(self.symbols, apply_typing_rule)
-        self.bodies = BodyElaborator(self.symbols, self.expressions)
+        self.bodies = BodyElaborator(self.symbols, self.expressions, ControlFlow)
+        self.processes = Processes(ControlFlow(self.bodies))
         self.declarations = Declarations(file.items, network == "set", self.symbols, self.expressions)
-        self.steps = Steps(file.items, self.symbols, self.expressions, self.bodies)
+        self.steps = Steps(file.items, self.symbols, self.expressions, self.bodies, self.processes)
         self.taken = TakenFormulas(self.expressions, self.steps, draft)
         self.properties = Properties(file.items, self.symbols, self.expressions)
         self.proofs = Proofs(file.items, self.expressions, self.steps, self.properties)
@@ -152,6 +155,7 @@ class _Elaborator:
         self._enter_values()
         self._enter_roles()
         self.partitions.check_declarations()
+        self.processes.enter_heads(for_proofs=self.declarations.force_set)
         self.steps.failures.enter_byzantine_conditions()
         for definition in self.definitions:
             with self.report.continue_after_failure():
@@ -206,12 +210,13 @@ class _Elaborator:
         constants = {constant.name for constant in self.declarations.constants}
         network = tuple(self.start.with_initial_messages(Networking(symbols).variables(), constants))
         rounds = Rounds(symbols)
+        stores = [*filter(None, [self.processes.late.store])]
         return ir.Spec(
             name=name.text,
             span=name.span,
             source=self.file.source,
             bases=self.file.bases,
-            sorts=tuple(self.declarations.sorts),
+            sorts=(*self.declarations.sorts, *(ir.SortDecl(each.name, each.span, single=True) for each in stores)),
             orders=tuple(symbols.orders.values()),
             quorums=tuple(symbols.quorums.values()),
             enums=tuple(symbols.enums.values()),
@@ -219,10 +224,11 @@ class _Elaborator:
             messages=tuple(symbols.messages.values()),
             network=symbols.network,
             other_networks=symbols.other_networks,
-            roles=tuple(map(_role_decl, symbols.roles.values())),
+            roles=(*map(_role_decl, symbols.roles.values()), *stores),
             constants=tuple(self.declarations.constants),
             variables=(
                 *(variable.decl for variable in self.variables),
+                *self.processes.variables,
                 *(
                     assertions.ghost_variable(word)
                     for item in self.file.items
@@ -237,7 +243,7 @@ class _Elaborator:
             ),
             actions=self.actions,
             procedures=(
-                *(p.decl for p in self.procedures if p.decl is not None),
+                *(p.decl for p in self.procedures if p.decl is not None and not p.is_inlined),
                 *(sync for role in symbols.roles.values() for sync in role.syncs.values()),
             ),
             definitions=tuple(filter(None, (*(d.decl for d in self.definitions), *symbols.definition_copies.values()))),
@@ -249,6 +255,8 @@ class _Elaborator:
             rankings=tuple(self.liveness.rankings),
             instances=instances,
             initially=(*self.start.formulas, *self.steps.failures.byzantine_definedness_conditions()),
+            processes=self.processes.described,
+            called_procedures=tuple(self.processes.called_procedures),
         )
 
     # --- state, definitions, procedures -------------------------------------------------------------

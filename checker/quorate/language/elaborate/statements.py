@@ -3,9 +3,10 @@
 A node can crash at a `sync`, and the start of its step has then happened. So no guard or choice can follow a `sync`.
 """
 
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from typing import assert_never
+from typing import Protocol, assert_never
 
 from quorate.language import ir
 from quorate.language.elaborate import assertions, assignment_targets, forall_statements
@@ -35,6 +36,7 @@ from quorate.language.elaborate.left_out import is_left_out
 from quorate.language.elaborate.role_hints import move_out_of_role_hint
 from quorate.language.elaborate.system import messages
 from quorate.language.elaborate.system.disks import Disks
+from quorate.language.elaborate.type_trees import elaborate_type
 from quorate.language.ir import build
 from quorate.language.syntax import habits
 from quorate.language.syntax import tree as s
@@ -48,6 +50,11 @@ class BodyProgress:
 
     guard: Span | None = None
     sync: Span | None = None
+
+    def merge(self, ends: Sequence[BodyProgress]) -> None:
+        """Continue after any of these paths. Without one, a new step begins."""
+        self.guard = next((end.guard for end in ends if end.guard), None)
+        self.sync = next((end.sync for end in ends if end.sync), None)
 
 
 @frozen
@@ -64,13 +71,26 @@ class BodyKind:
     progress: BodyProgress = field(default_factory=BodyProgress)
 
 
+class Flow(Protocol):
+    """The elaboration of jumps, pauses and results: `processes.bodies.ControlFlow`."""
+
+    def is_flow(self, tree: s.Tree, scope: Scope) -> bool: ...
+
+    def elaborate_atomic(
+        self, trees: Sequence[s.StatementTree], scope: Scope, kind: BodyKind
+    ) -> tuple[ir.Statement, ...]: ...
+
+    def elaborate_procedure(self, procedure: Procedure, scope: Scope, kind: BodyKind) -> tuple[ir.Statement, ...]: ...
+
+
 class BodyElaborator:
     """Elaborates the bodies of one file."""
 
-    def __init__(self, symbols: Symbols, expressions: Expressions) -> None:
+    def __init__(self, symbols: Symbols, expressions: Expressions, make_flow: Callable[[BodyElaborator], Flow]) -> None:
         self.symbols = symbols
         self.report = symbols.report
         self.expressions = expressions
+        self._flow = make_flow(self)
 
     def elaborate_body(
         self, trees: tuple[s.StatementTree, ...], scope: Scope, kind: BodyKind
@@ -78,12 +98,16 @@ class BodyElaborator:
         """The typed statements in order. Statements with an error are reported and left out."""
         statements: list[ir.Statement] = []
         self.expressions.depth += 1
-        for tree in trees:
+        for position, tree in enumerate(trees):
+            if self._flow.is_flow(tree, scope) and not isinstance(tree, s.CallStatement):
+                with self.report.continue_after_failure():  # each `return` gets a copy of the lines that use its value
+                    statements += self._flow.elaborate_atomic(trees[position:], scope, kind)
+                break
             try:
                 added, scope = self.elaborate_statement(tree, scope, kind)
                 statements.extend(added)
             except ElaborationFailed:
-                scope, self.report.abandoned = _scope_after_failure(tree, scope), True
+                scope, self.report.abandoned = scope_after_failure(tree, scope), True
             scope = scope_after_statement(scope, tree)
         self.expressions.depth -= 1
         return tuple(statements)
@@ -123,10 +147,17 @@ class BodyElaborator:
                 return [Disks(self.symbols).elaborate_sync(tree, scope)], scope
             case s.IfStatement():
                 return [self._elaborate_if(tree, scope, kind)], scope
-            case s.CallStatement(span, s.Word(_, "assert"), (condition,)) if not self._is_assert_declared(span, scope):
+            case s.CallStatement(span, s.Word(_, "assert"), (condition,)) if not self.is_declared(
+                "assert", span, scope
+            ):
                 return self.elaborate_statement(s.AssertStatement(span, None, condition), scope, kind)
-            case s.CallStatement():
-                return [self._elaborate_call(tree, scope, kind)], scope
+            case s.CallStatement() if not self._flow.is_flow(tree, scope):
+                return [self.elaborate_call(tree, scope, kind)], scope
+            case (
+                s.CallStatement() | s.RemoteCallStatement() | s.WaitStatement() | s.HandledStatement()
+                | s.WhileStatement() | s.ForStatement() | s.ReturnStatement() | s.JumpStatement() | s.ThreadVariable()
+            ):  # fmt: skip
+                return [*self._flow.elaborate_atomic([tree], scope, kind)], scope
             case s.SkipStatement():
                 return [], scope
             case s.AssertStatement(span, name, condition):
@@ -147,7 +178,11 @@ class BodyElaborator:
     def _elaborate_extension(
         self, tree: s.ExtensionStatement, scope: Scope, kind: BodyKind
     ) -> tuple[ir.Statement, ...]:
-        """The statements of an extended step. The base and the extension do not see the names that the other binds."""
+        own = self.extension_scope(tree, scope, kind)
+        return self.elaborate_body(tree.body, own, replace(kind, inherited=(tree.inherited, scope)))
+
+    def extension_scope(self, tree: s.ExtensionStatement, scope: Scope, kind: BodyKind) -> Scope:
+        """The scope of the lines of an `extend`. They and the base do not see the names that the other binds."""
         owner = scope.role.name if scope.role is not None else ""
         if tree.kind != "on":
             self.symbols.uses.record(tree.name, "name" if tree.kind == "procedure" else "step", owner)
@@ -162,7 +197,7 @@ class BodyElaborator:
                 with self.report.continue_after_failure():
                     check_unshadowed(self.expressions, word, own)
                 own = self.symbols.bind(word, binder_use(binder, word.span), own, binder.type)
-        return self.elaborate_body(tree.body, own, replace(kind, inherited=(tree.inherited, scope)))
+        return own
 
     # --- guards and choices -------------------------------------------------------------------------
 
@@ -206,8 +241,7 @@ class BodyElaborator:
             scope = scope_assuming(scope, condition, False)
         ends.append(replace(before))
         otherwise = self.elaborate_body(tree.otherwise, scope, replace(kind, progress=ends[-1]))
-        before.guard = next((end.guard for end in ends if end.guard), None)
-        before.sync = next((end.sync for end in ends if end.sync), None)
+        before.merge(ends)
         return ir.Choice(tuple(branches), otherwise, tree.span)
 
     def _elaborate_branch(
@@ -220,14 +254,15 @@ class BodyElaborator:
 
     # --- procedures ---------------------------------------------------------------------------------
 
-    def _is_assert_declared(self, place: Span, scope: Scope) -> bool:
-        """Whether `assert(e)` is a call here, because the spec declares this name."""
-        names = ["assert"] if scope.role is None else ["assert", f"{scope.role.name}.assert"]
+    def is_declared(self, keyword: str, place: Span, scope: Scope) -> bool:
+        """Whether `assert(e)` or `return(e)` is a call here, because the spec declares this name."""
+        names = [keyword] if scope.role is None else [keyword, f"{scope.role.name}.{keyword}"]
         return any(self.symbols.sees(place, name) for name in names)
 
-    def _elaborate_call(self, tree: s.CallStatement, scope: Scope, kind: BodyKind) -> ir.Invoke:
+    def elaborate_call(self, tree: s.CallStatement, scope: Scope, kind: BodyKind) -> ir.Invoke:
+        """The use of a procedure within a step."""
         name, span = tree.name, tree.span
-        symbol = self._resolve_procedure(name, scope)
+        symbol = self.resolve_procedure(name, scope)
         if kind.after:
             hint = "write its assignments here, and declare common expressions with `define`"
             self.report.error("Q0412", "procedures cannot be called in ghost updates", span, hint)
@@ -241,15 +276,19 @@ class BodyElaborator:
         scope.reads.add_callee_accesses(symbol.reads, span)
         self.expressions.record_depth(span, symbol.depth)
         node = (scope.node,) if symbol.role is not None else ()
-        parameters = decl.parameters[len(node) :]
-        note = (f"`{name.text}` is declared here", symbol.span)
-        given = Arguments(self.expressions, name.text, tree.arguments, span, scope, (note,)).match_to_parameters(
-            parameters
-        )
-        pairs = [(a, p.type) for a, p in zip(given, parameters, strict=True)]
-        return ir.Invoke(decl.name, (*node, *self.expressions.check_each(pairs, scope, note)), span)
+        return ir.Invoke(decl.name, (*node, *self.check_arguments(symbol, name, tree.arguments, span, scope)), span)
 
-    def _resolve_procedure(self, name: s.Word, scope: Scope) -> Procedure:
+    def check_arguments(
+        self, procedure: Procedure, name: s.Word, arguments: Sequence[s.ExprTree], span: Span, scope: Scope
+    ) -> tuple[ir.Expr, ...]:
+        """A value for each parameter of an elaborated procedure, except for its node."""
+        assert procedure.decl is not None
+        parameters = procedure.decl.parameters[procedure.role is not None :]
+        note = (f"`{name.text}` is declared here", procedure.span)
+        given = Arguments(self.expressions, name.text, arguments, span, scope, (note,)).match_to_parameters(parameters)
+        return self.expressions.check_each([(a, p.type) for a, p in zip(given, parameters, strict=True)], scope, note)
+
+    def resolve_procedure(self, name: s.Word, scope: Scope) -> Procedure:
         symbol = self.symbols.resolve(name, scope.role)
         match symbol:
             case Procedure():
@@ -289,15 +328,21 @@ class BodyElaborator:
             node, scope = self_binder(procedure.role, scope)
             parameters, scope = bind_value_parameters(self.expressions, procedure.item.parameters, scope)
             kind = BodyKind(parameters=parameters)
-            body = self.elaborate_body(procedure.item.body, scope, kind)
-            self.check_step_accesses(procedure.reads, procedure.role)
+            if procedure.item.result is not None:
+                procedure.result = elaborate_type(self.expressions, procedure.item.result)
+            body = self._flow.elaborate_procedure(procedure, scope, kind)
+            in_thread = self.symbols.first_pauses.get(procedure.qualified) is not None
+            self.check_step_accesses(procedure.reads, procedure.role, in_thread=in_thread)
             procedure.guard, procedure.syncs = kind.progress.guard, kind.progress.sync is not None
             parameters = (*node, *parameters)
             procedure.decl = ir.ProcedureDecl(procedure.qualified, procedure.span, parameters, body)
         return procedure.decl
 
-    def check_step_accesses(self, reads: StateAccesses, role: Role | None, action: s.ActionItem | None = None) -> None:
+    def check_step_accesses(
+        self, reads: StateAccesses, role: Role | None, action: s.ActionItem | None = None, *, in_thread: bool = False
+    ) -> None:
         """Report accesses to state that steps must not read. `action` is the step, if it can leave its role."""
+        self.symbols.report_internal_access(reads.internal)
         if (ghost := reads.ghost) is not None:
             hint = "use a `state` variable, or a field of a role"
             self.report.add("Q0404", "a step cannot depend on ghost state", ghost.at, hint, *ghost.notes)
@@ -305,6 +350,8 @@ class BodyElaborator:
             return
         if (nodes := reads.nodes) is not None:
             hint = "send the information in a message, or move this action out of the role"
+            if in_thread:
+                hint = "let a procedure of that node return it, and write `let x = call n.get()`"
             message = "a node cannot read another node's state or act for it"
             self.report.add("Q0401", message, nodes.at, hint, *nodes.notes)
         if (outside := reads.outside) is not None:
@@ -319,6 +366,8 @@ class BodyElaborator:
                 message = "a node cannot change `shared` state"
             else:
                 hint += "; if they only read it, write `shared` for `state`"
+            if in_thread:
+                hint = _remote_call_hint(outside.at, is_direct=outside.at == outside.origin)
             self.report.add("Q0418", message, outside.at, hint, *outside.notes)
         if (flying := reads.flying) is not None:
             hint = "store received messages in a field of the role, or move this action out of the role"
@@ -328,14 +377,15 @@ class BodyElaborator:
             hint = "use a `timeout`, which can happen at any time, or move this action out of the role"
             self.report.add("Q0420", "a node cannot detect which nodes it reaches", links.at, hint, *links.notes)
 
-    def check_fault_accesses(self, scope: Scope) -> None:
-        """Report accesses to state that the condition of a fault, or a restart, must not read."""
-        self.check_step_accesses(scope.reads, scope.role)
+    def check_fault_accesses(self, scope: Scope, *, is_restart: bool = False) -> None:
+        """Report accesses that a fault's condition or a restart must not have. A restart can use global state."""
+        outside = scope.reads.outside if is_restart else None
+        self.check_step_accesses(replace(scope.reads, outside=None) if is_restart else scope.reads, scope.role)
         if (sent := scope.reads.sent) is not None:
             hint = "store what the node has sent or received in a durable field"
             self.report.add("Q0402", "a fault or a restart cannot use `sent`", sent.at, hint, *sent.notes)
-        if (shared := scope.reads.shared) is not None and scope.role is not None and scope.role.syncs:
-            message = "a fault or a restart cannot read `shared` state, which could change during a `sync` of this role"
+        if (shared := scope.reads.shared or outside) is not None and scope.role is not None and scope.role.syncs:
+            message = "a fault or a restart cannot use global state, which could change during a `sync` of this role"
             hint = "read it in an action for the recovery, or split the steps at each `sync`"
             self.report.add("Q0418", message, shared.at, hint, *shared.notes)
 
@@ -368,10 +418,20 @@ class BodyElaborator:
         return ir.Assign(assigned.variable.name, assignment_targets.updated_variable_value(assigned, value), span)
 
 
-def _scope_after_failure(tree: s.StatementTree, scope: Scope) -> Scope:
+def _remote_call_hint(use: Span, *, is_direct: bool) -> str:
+    """How a thread can use global state."""
+    line = use.source.line(use.line).strip()
+    if is_direct or not (line.startswith(use.text) or f"= {use.text}" in line):
+        return "declare a `procedure` outside of the role that uses it, and write `call` before its name"
+    return f"if it is a procedure, write `call {use.text}`: other steps can then come before and after it"
+
+
+def scope_after_failure(tree: s.StatementTree, scope: Scope) -> Scope:
     """The scope after a statement with an error, with its names bound to an unknown value."""
     match tree:
-        case s.LetStatement(_, name, _):
+        case s.HandledStatement(_, inner):
+            return scope_after_failure(inner, scope)
+        case s.LetStatement(_, name) | s.ThreadVariable(_, name) | s.RemoteCallStatement(variable=s.Word() as name):
             return scope if name.text in scope.names else bind_as_unknown((name,), scope)
         case s.PickStatement(_, binding, _):
             return bind_as_unknown(tuple(word for word in binding.names if word.text not in scope.names), scope)

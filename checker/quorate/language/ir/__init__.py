@@ -7,4 +7,5 @@ variables, and handlers and faults are actions. All nodes are immutable, and com
 from quorate.language.ir.declarations import *  # noqa: F403
 from quorate.language.ir.expressions import *  # noqa: F403
 from quorate.language.ir.origins import *  # noqa: F403
+from quorate.language.ir.processes import *  # noqa: F403
 from quorate.language.ir.statements import *  # noqa: F403

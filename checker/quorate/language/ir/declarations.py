@@ -6,6 +6,7 @@ from typing import Literal, get_args
 
 from quorate.language.ir.expressions import Binder, Expr, Type
 from quorate.language.ir.origins import HasOrigin, Origin
+from quorate.language.ir.processes import CalledProcedure, Process, ProcessStep
 from quorate.language.ir.statements import Let, Pick, Require, Statement
 from quorate.source import POSITION, Diagnostic, Source, Span
 from quorate.support.frozen import frozen
@@ -225,6 +226,7 @@ class ActionDecl(Declared, HasOrigin):
     in `interrupts`. An `action` with a `message` sends one that has waited for a sync, which is its last parameter.
 
     `one_at_a_time` marks a lie in rounds or queues if only handlers use its kind, and those that share its queues.
+    `is_fault` marks the `timeout` of a call.
     """
 
     kind: Literal["action", "timeout", "on", "crash", "stop", "lie", "lose", "partition", "heal"]
@@ -238,6 +240,8 @@ class ActionDecl(Declared, HasOrigin):
     one_at_a_time: bool = False
     within: str | None = field(default=None, compare=False, repr=False, metadata=POSITION)
     """The step that a crash or stop interrupts."""
+    is_fault: bool = False
+    process_step: ProcessStep | None = field(default=None, compare=False, repr=False, metadata=POSITION)
 
     @property
     def is_handler(self) -> bool:
@@ -257,7 +261,7 @@ class ActionDecl(Declared, HasOrigin):
     @property
     def prevents_deadlock(self) -> bool:
         """Whether a state in which the step is enabled is not a deadlock. Faults may never happen, so they do not."""
-        return self.kind in ("action", "timeout", "on", "heal")
+        return self.kind in ("action", "timeout", "on", "heal") and not self.is_fault
 
     @property
     def fairness_conditions(self) -> tuple[Fairness, ...]:
@@ -278,7 +282,9 @@ class ActionDecl(Declared, HasOrigin):
     @property
     def family_name(self) -> str:
         """The name by which a spec refers to the action: `Acceptor.crash` includes the crashes within steps."""
-        return f"{self.role}.{self.kind}" if self.interrupts else self.qualified
+        if self.interrupts:
+            return f"{self.role}.{self.kind}"
+        return self.qualified if self.process_step is None else self.process_step.name
 
     @property
     def label(self) -> str:
@@ -709,6 +715,8 @@ class Spec(Declared):
     other_networks: tuple[Network, ...] = ()  # for some kinds; `network` is the default
     oversized: tuple[Diagnostic, ...] = field(default=(), compare=False, repr=False, metadata=POSITION)
     """Where the loaded spec is too large to expand. These are errors only for code that expands it."""
+    processes: tuple[Process, ...] = field(default=(), compare=False, repr=False, metadata=POSITION)
+    called_procedures: tuple[CalledProcedure, ...] = field(default=(), compare=False, repr=False, metadata=POSITION)
 
     @property
     def networks(self) -> tuple[Network, ...]:

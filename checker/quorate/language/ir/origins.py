@@ -33,6 +33,7 @@ class Origin(enum.Enum):
     BYZANTINE = enum.auto()
     NEW_LIE = enum.auto()
     GUESSED_CUT = enum.auto()  # the bound of a type stops a step that may or may not pass all guards beyond it
+    OTHER_ENDING = enum.auto()  # false on a path of a thread that another action has, because one ends in a crash
     EVALUATION = enum.auto()  # a bound that is always true, and only evaluates its condition
 
     # actions
@@ -46,6 +47,8 @@ class Origin(enum.Enum):
     # choices and names in a body
     DUPLICATED = enum.auto()  # whether a received message stays in transit
     KEEPS_CONNECTIONS = enum.auto()  # whether a crash leaves old connections
+    LATE = enum.auto()  # whether the requests of threads that give up stay in transit
+    RESULT = enum.auto()  # of a called procedure
     PARAMETER = enum.auto()  # of the step that an `IdleStep` describes
 
     # variables

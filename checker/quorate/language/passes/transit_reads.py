@@ -20,7 +20,7 @@ def transit_variables_read(spec: ir.Spec, action: ir.ActionDecl) -> frozenset[st
 
 
 def _transit_reads(spec: ir.Spec, action: ir.ActionDecl) -> Iterator[ir.InTransit]:
-    if action.role is None:
+    if action.role is None or action.is_handler:  # the handler of a late request runs a global procedure
         yield from (
             part for part in walk_with_callees(spec, (action.parameters, action.body)) if isinstance(part, ir.InTransit)
         )

@@ -267,7 +267,7 @@ def _lost_crash_errors(component: s.Component, whole: s.File) -> Iterator[Diagno
 
 def _implies_crashes(tree: s.Tree) -> bool:
     match tree:
-        case s.VariableItem(_, "volatile") | s.BufferedItem() | s.SyncStatement():
+        case s.VariableItem(_, "volatile") | s.BufferedItem() | s.SyncStatement() | s.ActionItem(_, "process"):
             return True
         case _:
             return isinstance(tree, s.HandlerItem) and tree.message.text == "restart"

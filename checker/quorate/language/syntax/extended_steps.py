@@ -65,7 +65,10 @@ def extension_mismatch_errors(base: Step, item: s.ExtendItem) -> Iterator[Diagno
     note = (("it is declared here", (base.name if isinstance(base, s.ActionItem) else base.message).span),)
     if isinstance(base, s.ActionItem):
         own = [word.text for binding in base.parameters for word in binding.names]
-        if base.kind != item.kind:
+        if base.kind == "process":
+            message = f"`{name}` is a process, which cannot be extended"
+            yield Diagnostic("Q0219", message, item.name.span, f"write it again after `replace process {name}`", note)
+        elif base.kind != item.kind:
             message = f"`{name}` is declared with `{base.kind}`, not with `{item.kind}`"
             yield Diagnostic("Q0219", message, item.name.span, f"write `extend {base.kind} {name}`", note)
     else:

@@ -54,6 +54,10 @@ class LogicalLine:
             line = line.children[-1]
         return line
 
+    @property
+    def ends_with_on_timeout(self) -> bool:
+        return [lexeme.text for lexeme in self.lexemes[-2:]] == ["on", "timeout"]
+
     def walk(self) -> Iterator[LogicalLine]:
         """This line and all below it; blocks are at most `MAX_NESTING` deep."""
         yield self
@@ -216,7 +220,9 @@ _GOES_ON_BEFORE = BINARY | word_set("<=> => == != < <= > >= := = -> .. + * / % ,
 _BEFORE_TEMPORAL_OPERAND = word_set("always eventually initially assuming requiring leads")
 _REPLACE_TYPE = ["replace", "type"]
 _CLAUSE_HEADS = word_set("invariant lemma step reachable terminal liveness assume")
-_HEADS = _CLAUSE_HEADS | word_set("role on action timeout procedure after proof instance scenario if elif else")
+_HEADS = _CLAUSE_HEADS | word_set(
+    "role on action timeout procedure process after proof instance scenario if elif else while for"
+)
 # Keywords that start a declaration or statement if a word follows them. Such a line ends an unclosed bracket.
 _LINE_START_KEYWORDS = word_set(
     """spec sort order quorum enum record message network constant assume state ghost durable volatile fault role
@@ -342,13 +348,21 @@ _NAME_A_PART = "split it up: name a part with `define` or `let`"
 def _drop_colon(now: _PendingLine, diagnostics: list[Diagnostic]) -> None:
     """Reports and drops a colon at the end of a block's head, so that the block can be parsed."""
     line = now.line.lexemes
-    if now.brackets or not line or line[-1].text != ":" or _leading_keyword(line) not in _HEADS:
+    if now.brackets or not line or line[-1].text != ":":
         return
-    if not any(lexeme.text in ("forall", "exists") for lexeme in line):
+    texts = [lexeme.text for lexeme in line]
+    is_head = _leading_keyword(line) in _HEADS or texts[-3:-1] == ["on", "timeout"]
+    if is_head and _takes_no_colon(texts):
         message = "a colon is not allowed before a block"
         colon = line.pop().span
         fixes = replacing(colon, "", safe=True)
         diagnostics.append(Diagnostic("Q0110", message, colon, "delete the colon", fixes=fixes))
+
+
+def _takes_no_colon(head: list[str]) -> bool:
+    """Whether no binder in the head of a block can explain a colon at its end."""
+    binders = ("forall", "exists", "sum", "fold") if head[0] in ("while", "for") else ("forall", "exists")
+    return not any(text in binders for text in head)
 
 
 def _finish_line(now: _PendingLine, diagnostics: list[Diagnostic]) -> Iterator[LogicalLine]:

@@ -24,7 +24,7 @@ from quorate.language.syntax.errors import explain_parse_failure
 from quorate.language.syntax.failure import ParseFailure
 from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, word_set
 from quorate.language.syntax.logical_lines import Lexeme, LogicalLine, read_head, read_lines
-from quorate.language.syntax.soft_keywords import is_step_name, is_used_as_name
+from quorate.language.syntax.soft_keywords import is_label_of_pause, is_step_name, is_used_as_name
 from quorate.language.syntax.tree_builder import Builder, Leaf
 from quorate.source import Diagnostic, Source, Span, SpecError, did_you_mean, has_spec_suffix, is_module
 from quorate.support import prebuilt
@@ -180,8 +180,8 @@ _INNER = {
     | dict.fromkeys(("invariant", "lemma", "step", "reachable", "terminal", "assume"), "clause")
     | {"role": "member", "liveness": "liveness_line", "proof": "premise_line", "instance": "instance_line"}
     | {"initially": "initial_line", "refinement": "refinement_line", "component": "component_line"},
-    "member": dict.fromkeys(("on", "action", "timeout", "procedure", "extend"), "statement"),
-    "statement": dict.fromkeys(("if", "elif", "else"), "statement"),
+    "member": dict.fromkeys(("on", "action", "timeout", "procedure", "process", "extend"), "statement"),
+    "statement": dict.fromkeys(("if", "elif", "else", "while", "for"), "statement"),
     "instance_line": {"scenario": "scenario_line"},
 }
 _STUBS = {
@@ -261,7 +261,7 @@ def _parse_unit(unit: Unit, start: str, work: _ParseErrors) -> Any:
 
 def _without_broken_parts(line: LogicalLine, start: str, work: _ParseErrors) -> LogicalLine:
     """The line without the parts of its block that have errors. Returns the same object if there are none."""
-    inner = block_start_rule(start, _keyword(line))
+    inner = start if start == "statement" and line.ends_with_on_timeout else block_start_rule(start, _keyword(line))
     if inner is None:
         return line
     units = _group_into_units(line.children, inner)
@@ -392,7 +392,7 @@ class _Grammar:
                     leaf, symbols[position + 1].leaf
                 )
                 return Leaf(self.terminals[leaf.text] if is_keyword else "STEP_PART", leaf.text, leaf.span)
-            case "word" if "LABEL" in choices and symbols[position + 1].leaf.text == ":":
+            case "word" if "LABEL" in choices and _is_label(symbols, position):
                 return Leaf("LABEL", leaf.text, leaf.span)
             case "word" if leaf.text not in self.terminals:
                 return Leaf("NAME", leaf.text, leaf.span)
@@ -414,6 +414,13 @@ class _Grammar:
                 return Leaf(self.terminals[leaf.text], leaf.text, leaf.span)
             case _:
                 return leaf
+
+
+def _is_label(symbols: list[_Symbol], position: int) -> bool:
+    """Whether a word names an argument or a pause, in a place that allows a label."""
+    following = [symbol.leaf for symbol in symbols[position + 1 : position + 3]]
+    is_argument = position > 0 and symbols[position - 1].leaf.text in ("(", ",")
+    return following[0].text == ":" if is_argument else is_label_of_pause(following)
 
 
 @lru_cache(maxsize=1)

@@ -121,6 +121,8 @@ class Renaming:
                     is_step = isinstance(member, s.ActionItem) and member.kind != "procedure"
                     names = self._role_steps if is_step else self._members
                     names[role.name.text][member.name.text] = prefix + member.name.text
+                    if isinstance(member, s.ActionItem) and member.kind == "process":  # formulas name it too
+                        self._members[role.name.text][member.name.text] = prefix + member.name.text
         self._fields = {tree.name.text for tree in s.walk(file.items) if isinstance(tree, s.Parameter)}
         self._callable = {name for tree in s.walk(file.items) for name in _callable_names(tree)}
         self._messages = {item.name.text for item in file.items if isinstance(item, s.MessageItem)}
@@ -299,7 +301,7 @@ class Renaming:
 def _callable_names(tree: s.Tree) -> list[str]:
     """The names that a declaration makes callable."""
     match tree:
-        case s.DefineItem() | s.RecordItem() | s.TypeItem() | s.ActionItem(_, "procedure"):
+        case s.DefineItem() | s.RecordItem() | s.TypeItem() | s.ActionItem(_, "procedure" | "process"):
             return [tree.name.text]
         case s.EnumItem(_, _, cases, fields):
             return [case.text for case, own in zip(cases, fields, strict=False) if own]

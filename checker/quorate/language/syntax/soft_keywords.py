@@ -12,7 +12,7 @@ _BEFORE_NAME = word_set(
 )
 _BEFORE_BINDING = word_set("sum fold reach choose")
 # After the block of an `if`, the tables of the parser also allow the next member of a role.
-_MEMBERS = word_set("on action timeout procedure define durable volatile ghost fault replace extend")
+_MEMBERS = word_set("on action timeout procedure process define durable volatile ghost fault replace extend")
 _AFTER_OPERANDS = BINARY | word_set("not then else where by from to for of")
 
 
@@ -21,7 +21,18 @@ def is_used_as_name(before: str, rest: Iterator[Leaf]) -> bool:
     symbols = list(islice(rest, 5))
     word, following = symbols[:2]
     texts = [symbol.text or symbol.type for symbol in symbols[1:]]
+    begins_statement = before in ("", "timeout")
     match word.text:
+        case "break" | "continue" | "retry" | "crash" | "stop":
+            return texts[0] != "_NL"
+        case "wait":
+            return texts[0] not in ("_NL", "until", "on")
+        case "call" if before == "=":
+            return not _operand_follows(symbols)
+        case "call" | "for" if begins_statement or word.text == "call":
+            return following.type != "word"
+        case "return" | "while" if begins_statement:
+            return following.type != "word" and _is_variable_or_procedure(word, chain(symbols[1:], rest))
         case "assuming" | "eventually":
             return not _operand_follows(symbols) and following.type != "number" and texts[0] not in ("not", "(", "{")
         case "initially" | "always" if word.text == "initially" or before in ("eventually", ":"):
@@ -64,6 +75,18 @@ def is_step_name(word: Leaf, following: Leaf) -> bool:
     return following.type == "_NL" or (touches and following.text in ("(", "."))
 
 
+def is_label_of_pause(following: Sequence[Leaf]) -> bool:
+    """Whether a word at the start of a statement is a label, by the two symbols after it."""
+    return len(following) == 2 and following[0].text == ":" and following[1].text in ("call", "wait", "let")
+
+
+def _is_variable_or_procedure(word: Leaf, rest: Iterator[Leaf]) -> bool:
+    """Whether `return` or `while` begins an assignment, or a call without a block. `rest` has the symbols after it."""
+    line = list(takewhile(lambda symbol: symbol.type != "_NL", rest))
+    has_block = any(symbol.type == "_INDENT" for symbol in islice(rest, 1))
+    return _is_assignment_or_call(line) and not (has_block and word.text == "while")
+
+
 def _is_step_pattern(inside: Iterable[Leaf]) -> bool:
     """Whether the symbols after a parenthesis are the name of a step, perhaps with arguments, and `where`."""
     depth = 0
@@ -91,7 +114,7 @@ def _operand_follows(symbols: Sequence[Leaf]) -> bool:
     if first == "is":
         negated = second == "not" and [symbol.text for symbol in symbols[3:4]] != ["in"]
         return not negated and not _operand_follows(symbols[1:])
-    return first not in _AFTER_OPERANDS and (first, second) != ("after", "sync")
+    return first not in _AFTER_OPERANDS and (first, second) not in (("after", "sync"), ("on", "timeout"))
 
 
 def _formula_follows(symbols: Sequence[Leaf]) -> bool:

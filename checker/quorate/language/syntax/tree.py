@@ -511,10 +511,71 @@ class ExtensionStatement(Tree):
     inherited: tuple[StatementTree, ...]
 
 
+@frozen
+class ThreadVariable(Tree):
+    """`volatile x: T = e` at the beginning of a process."""
+
+    name: Word
+    type: TypeTree
+    initial: ExprTree
+
+
+@frozen
+class RemoteCallStatement(Tree):
+    """`label: let variable = call n.p(…) without faults`"""
+
+    called: Apply | Method
+    without_faults: bool = False
+    variable: Word | None = None
+    label: Word | None = None
+
+
+@frozen
+class WaitStatement(Tree):
+    """`label: wait until condition`"""
+
+    until: ExprTree | None
+    label: Word | None = None
+
+
+@frozen
+class HandledStatement(Tree):
+    """A line with `on timeout`. After these words come the statements of `body`, or in a `let` possibly a `value`."""
+
+    statement: RemoteCallStatement | WaitStatement | CallStatement | LetStatement
+    body: tuple[StatementTree, ...]
+    value: ExprTree | None = None
+
+
+@frozen
+class WhileStatement(Tree):
+    condition: ExprTree
+    body: tuple[StatementTree, ...]
+
+
+@frozen
+class ForStatement(Tree):
+    binding: Binding
+    body: tuple[StatementTree, ...]
+
+
+@frozen
+class ReturnStatement(Tree):
+    value: ExprTree | None
+
+
+@frozen
+class JumpStatement(Tree):
+    """A word that leaves a loop, or the lines after `on timeout`."""
+
+    word: Literal["break", "continue", "retry", "crash", "stop"]
+
+
 type StatementTree = (
     FairStatement | RequireStatement | LetStatement | PickStatement | AssignStatement | SendStatement | IfStatement
     | CallStatement | SyncStatement | SkipStatement | InheritedStatement | ExtensionStatement | ForallStatement
-    | AssertStatement
+    | AssertStatement | ThreadVariable | RemoteCallStatement | WaitStatement | HandledStatement | WhileStatement
+    | ForStatement | ReturnStatement | JumpStatement
 )  # fmt: skip
 
 # --- declarations -----------------------------------------------------------------------------------
@@ -674,13 +735,17 @@ class InitiallyItem(Tree):
 
 @frozen
 class ActionItem(Tree):
-    """`owner` is the qualifier of the component that the step belongs to. A replacement keeps it."""
+    """A step, a process, or a procedure, which can have the type of a `result`.
 
-    kind: Literal["action", "timeout", "procedure"]
+    `owner` is the qualifier of the component that the step belongs to. A replacement keeps it.
+    """
+
+    kind: Literal["action", "timeout", "procedure", "process"]
     name: Word
     parameters: tuple[Binding, ...]
     body: tuple[StatementTree, ...]
     owner: str = ""
+    result: TypeTree | None = None
 
 
 @frozen

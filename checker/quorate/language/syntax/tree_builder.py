@@ -113,7 +113,7 @@ class Builder(Transformer[Any, Any]):
     meets = after_names = parameter = clause = premise_line = after_steps = else_block = for_messages = _pass_through
     default = _pass_through
     from_role = to_role = from_value = where = requiring = by = sent_from = sent_to = result = measure = _pass_through
-    by_word = _pass_through
+    by_word = until = _pass_through
 
     def _as_tuple(self, _span: Span, *parts: Any) -> Trees:
         return parts
@@ -127,7 +127,7 @@ class Builder(Transformer[Any, Any]):
     def _true_if_present(self, _span: Span) -> bool:
         return True
 
-    from_zero = after_sync = _true_if_present
+    from_zero = after_sync = without_faults = _true_if_present
 
     def parameters(self, _span: Span, bindings: Trees | None) -> Trees:
         return bindings or ()
@@ -223,6 +223,11 @@ class Builder(Transformer[Any, Any]):
     @first_word
     def action(self, span: Span, kind: Any, name: s.Word, parameters: Trees | None, body: Trees) -> s.ActionItem:
         return s.ActionItem(span, kind, name, parameters or (), body)
+
+    def procedure(
+        self, span: Span, name: s.Word, parameters: Trees | None, result: s.TypeTree | None, body: Trees
+    ) -> s.ActionItem:
+        return s.ActionItem(span, "procedure", name, parameters or (), body, result=result)
 
     def define(
         self, span: Span, name: s.Word, parameters: Trees | None, result: s.TypeTree | None, body: s.ExprTree,
@@ -489,6 +494,43 @@ class Builder(Transformer[Any, Any]):
         *elifs, otherwise = rest
         branches = ((condition, body), *(branch for branch in elifs if branch is not None))
         return s.IfStatement(span, branches, otherwise or ())
+
+    # --- statements of processes --------------------------------------------------------------------
+
+    thread_variable = s.ThreadVariable
+    while_loop = s.WhileStatement
+    for_loop = s.ForStatement
+    return_statement = s.ReturnStatement
+    jump = first_word(s.JumpStatement)
+    pause_until = s.WaitStatement
+    let_value = s.LetStatement
+
+    def remote_call(self, span: Span, called: s.ExprTree, without_faults: bool | None) -> s.RemoteCallStatement:
+        if not isinstance(called, s.Apply | s.Method):
+            text = called.span.text
+            hint = f"write `call {text}()`" if isinstance(called, s.Name | s.Dot) else "write `call name(…)`"
+            raise SpecError([Diagnostic("Q0101", "`call` needs a procedure with its arguments", called.span, hint)])
+        return s.RemoteCallStatement(span, called, bool(without_faults))
+
+    def let_call(
+        self, span: Span, variable: s.Word, called: s.ExprTree, without_faults: bool | None
+    ) -> s.RemoteCallStatement:
+        return replace(self.remote_call(span, called, without_faults), variable=variable)
+
+    def named_pause(self, span: Span, label: s.Word, pause: s.RemoteCallStatement | s.WaitStatement) -> s.Tree:
+        return replace(pause, span=span, label=label)
+
+    def fallback(self, _span: Span, value: s.ExprTree) -> dict[str, s.ExprTree]:
+        return {"value": value}
+
+    def handled(self, span: Span, statement: Any, handler: Any) -> s.HandledStatement:
+        match handler:
+            case {"value": s.Apply(place, s.Word(_, "return") as word, arguments)}:
+                return s.HandledStatement(span, statement, (s.CallStatement(place, word, arguments),))
+            case {"value": value}:
+                return s.HandledStatement(span, statement, (), value)
+            case _:
+                return s.HandledStatement(span, statement, handler if isinstance(handler, tuple) else (handler,))
 
     # --- binders and types --------------------------------------------------------------------------
 

@@ -74,6 +74,6 @@ def declared_names(items: Iterable[s.Tree]) -> Iterator[tuple[str, s.Word]]:
                 yield from ((word.text, word) for word in (item.name, *item.values))
             case (
                 s.SortItem() | s.OrderItem() | s.QuorumItem() | s.RecordItem() | s.ConstantItem() | s.VariableItem()
-                | s.TypeItem() | s.DefineItem() | s.ActionItem(_, "procedure")
+                | s.TypeItem() | s.DefineItem() | s.ActionItem(_, "procedure" | "process")
             ):  # fmt: skip
                 yield item.name.text, item.name

@@ -65,6 +65,8 @@ def elaborate_name(ex: Expressions, tree: s.Name, scope: Scope, wanted: t.Type |
         ex.symbols.uses.record_local(tree, bound.span, bound.expr.type if bound.expr is not None else None)
         if bound.expr is None:
             raise ElaborationFailed
+        if bound.variable is not None:
+            scope.reads.record_access("state", span)
         return replace(bound.expr, span=span)
     if text == "self":
         hint = "`self` is available in the steps and definitions of a role; elsewhere, use a parameter"
@@ -146,6 +148,10 @@ def _type_as_set(ex: Expressions, tree: s.Name, type_: t.Type, wanted: t.Type | 
 
 def _fail_procedure_as_value(ex: Expressions, text: str, span: Span) -> NoReturn:
     hint = "call it as a statement, or declare an expression with `define`"
+    known = (ex.symbols.names.get(text), *(role.members.get(text) for role in ex.symbols.roles.values()))
+    if any(isinstance(each, Procedure) and each.item.result is not None for each in known):
+        hint = f"give its result a name in a line of its own: `let x = {text}(…)`, or `let x = call {text}(…)`"
+        ex.report.error("Q0304", f"the procedure `{text}` cannot be part of an expression", span, hint)
     ex.report.error("Q0304", f"`{text}` is a procedure and has no value", span, hint)
 
 
@@ -289,7 +295,7 @@ def _elaborate_moved(ex: Expressions, role: Role, word: s.Word, scope: Scope, no
     """
     if word.text != "moved" or word.text in role.members or not Rounds(ex.symbols).is_synchronous:
         return None
-    _record_node_access(node, role, scope, word.span)
+    record_node_access(node, role, scope, word.span)
     return Rounds(ex.symbols).moved_condition(role, node)
 
 
@@ -361,7 +367,7 @@ def is_self(node: ir.Expr, role: Role | None, scope: Scope) -> bool:
     return role is not None and scope.role is role and isinstance(node, ir.Local) and node.name == "self"
 
 
-def _record_node_access(node: ir.Expr, role: Role, scope: Scope, span: Span) -> None:
+def record_node_access(node: ir.Expr, role: Role, scope: Scope, span: Span) -> None:
     scope.reads.record_access("state", span)
     if not is_self(node, role, scope):
         scope.reads.record_access("nodes", span)
@@ -374,7 +380,7 @@ def _elaborate_role_member(
     match symbol:
         case ir.VariableDecl():
             assert isinstance(symbol.type, t.Map) and symbol.role is not None
-            _record_node_access(node, ex.symbols.roles[symbol.role], scope, span)
+            record_node_access(node, ex.symbols.roles[symbol.role], scope, span)
             if symbol.kind == "ghost":
                 scope.reads.record_access("ghost", span)
             whole = ir.Read(type=symbol.type, span=span, name=symbol.name)
@@ -505,7 +511,7 @@ def elaborate_method_call(ex: Expressions, tree: s.Method, scope: Scope) -> ir.E
     if word.text == "reaches" and word.text not in role.members:
         return elaborate_reaches(ex, tree.span, node, tree.arguments, scope)
     if word.text == "queued" and word.text not in role.members:
-        _record_node_access(node, role, scope, tree.span)
+        record_node_access(node, role, scope, tree.span)
         return messages.elaborate_queued(ex, tree.span, node, tree.arguments)
     symbol = require_role_member(ex, role, word)
     match symbol:

@@ -10,12 +10,15 @@ from quorate.language.elaborate.formulas.binders import bind_all, range_set
 from quorate.language.elaborate.formulas.coercions import strip_option
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.tested_options import scope_assuming, short_circuit_scopes
+from quorate.language.elaborate.processes.formulas import elaborate_thread_formula
 from quorate.language.elaborate.system import messages
 from quorate.language.syntax import tree as s
 
 
 def apply_typing_rule(ex: Expressions, tree: s.ExprTree, scope: Scope, wanted: t.Type | None) -> ir.Expr:
     """The typed form of an expression; `wanted` is the type that the context expects, where there is one."""
+    if ex.symbols.processes and (about_thread := elaborate_thread_formula(ex, tree, scope)) is not None:
+        return about_thread
     match tree:
         case s.Number(span, value):
             return ir.Const(type=t.Int(), span=span, value=value)

@@ -47,9 +47,9 @@ class Proofs:
                 ):
                     found[proof.name, proof.action] = proof
         by_step = [proof for proof in found.values() if proof.action]
-        within = [step for step in self.steps.actions if step.interrupts]
+        within = [step for step in self.steps.actions if step.interrupts or step.process_step]
         same = (replace(p, action=a.qualified) for p in by_step for a in within if a.family_name == p.action)
-        self.by_step = (*by_step, *same)
+        self.by_step = (*(proof for proof in by_step if proof.action not in self.steps.families), *same)
         self.derived = tuple(proof for proof in found.values() if not proof.action)
         _, cycles = sort_topologically({proof.name: proof.premises for proof in self.derived})
         for cycle in cycles:
@@ -61,6 +61,11 @@ class Proofs:
         goal = self._resolve_provable_property(item.name, steps_too=bool(item.step))
         premises = [(each, self._resolve_provable_property(each.name)) for each in item.premises]
         action, formulas = self._step_and_goal_formulas(item, goal)
+        if action is not None and (family := self.steps.families.get(action.qualified)) and not family.is_aligned:
+            if item.names:
+                message, hint = "a proof cannot use the parameters of a called procedure", "delete the parentheses"
+                self.symbols.report.error("Q0303", message, item.names[0].span, hint)
+            action = replace(action, name=action.qualified, role=None, parameters=())
         scope = Scope() if action is None else parameter_scope(self.expressions, action, item.names, item.span)
         instances = [(each, p) for each, p in premises if each.arguments is not None and p is not None]
         clauses: tuple[ir.ClauseHints, ...] = ()
@@ -89,12 +94,14 @@ class Proofs:
     ) -> tuple[ir.ActionDecl | None, tuple[ir.Expr, ...]]:
         """The step that the proof is about, and the formulas to prove. An `assert` has its own step."""
         is_one = bool(item.step) and item.step[0].text != s.EVERY_STEP
-        named = self.steps.actions[self.steps.resolve_step(item.step, "by", self.steps.positions)] if is_one else None
+        named = self.steps.resolve_head(item.step, "by") if is_one else None
         if goal is None or goal.asserted is None:
             return named, goal.clauses if goal else ()
         for action, updates in [(named, self.steps.after_any), *((a, a.ghost_updates) for a in self.steps.actions)]:
             for each in statements(updates):
                 if isinstance(each, ir.Assign) and each.variable == goal.asserted:
+                    if action is not None and action.process_step is not None and not action.interrupts:
+                        action = self.steps.families[action.family_name].head
                     if action is not None and named not in (None, action):
                         message = f"`{goal.name}` is asserted after `{action.qualified}`, not after this step"
                         span = item.step[0].span.to(item.step[-1].span)

@@ -19,6 +19,9 @@ from quorate.support.frozen import frozen
 
 MAX_SYNCS = 32  # in one step; procedures that call each other can multiply them
 
+type CrashPoint = tuple[ir.ActionDecl, Body, ir.ActionDecl, str, Span]
+"""A step with its statements before a fault, that fault, and the name and position of this point."""
+
 
 @frozen
 class Interruptions:
@@ -27,23 +30,22 @@ class Interruptions:
     symbols: Symbols
     role: Role
 
-    def add_crashes_within_steps(self, actions: Sequence[ir.ActionDecl]) -> list[ir.ActionDecl]:
-        """The actions, followed by the crashes within those of the role."""
+    def add_crashes_within_steps(
+        self, actions: Sequence[ir.ActionDecl], written: Iterable[CrashPoint]
+    ) -> list[ir.ActionDecl]:
+        """The actions, followed by the crashes at the syncs of the role, and at the points that are `written`."""
         connections, found = OldConnections(self.symbols, self.role), list(actions)
-        for step, start, fault, where, span in self._crash_points(actions):
+        for step, start, fault, where, span in (*self._crash_points(actions), *written):
             if connections.crash_breaks_queues:
                 connections.check_restart(self.statements_with_callees(fault.body))
-            found.append(
-                self._interrupted_action(step, start, connections.with_choice_to_keep_queues(fault), where, span)
-            )
+            action = self._interrupted_action(step, start, connections.with_choice_to_keep_queues(fault), where, span)
+            is_whole = any(each.qualified == step.qualified for each in actions)  # not if all of its paths crash
+            found.append(action if is_whole else replace(action, within=None))
         if connections.crash_breaks_queues and len(found) > len(actions):
             return [*map(connections.with_no_old_connections_guard, found), connections.break_connections_step()]
         return found
 
-    def _crash_points(
-        self, actions: Sequence[ir.ActionDecl]
-    ) -> Iterator[tuple[ir.ActionDecl, Body, ir.ActionDecl, str, Span]]:
-        """Each step with its statements before a `sync`, a fault, and the name and position of that `sync`."""
+    def _crash_points(self, actions: Sequence[ir.ActionDecl]) -> Iterator[CrashPoint]:
         own = [action for action in actions if action.role == self.role.name and self.role.syncs]
         faults = [action for action in own if action.kind in ("crash", "stop")]
         for step in (action for action in own if action.kind in ("action", "timeout", "on")):
@@ -112,4 +114,5 @@ class Interruptions:
             message=step.message,
             interrupts=step.kind,
             within=step.qualified,
+            process_step=step.process_step,
         )

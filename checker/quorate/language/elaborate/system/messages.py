@@ -9,7 +9,7 @@ from typing import Literal, NoReturn
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.elaborate.context import ElaborationFailed, Scope, Symbols, TypeName
+from quorate.language.elaborate.context import BrokenName, ElaborationFailed, Procedure, Scope, Symbols, TypeName
 from quorate.language.elaborate.formulas import binders
 from quorate.language.elaborate.formulas.arguments import Arguments, LeftOut
 from quorate.language.elaborate.formulas.coercions import lift_to_type, read_type
@@ -53,12 +53,34 @@ def resolve_message(ex: Expressions, word: s.Word) -> ir.MessageDecl:
             ex.report.error("Q0208", f"`{word.text}` is not a message", word.span, None, note)
 
 
+def _resolve_in_formula(ex: Expressions, word: s.Word) -> ir.MessageDecl:
+    """Like `resolve_message`, but the name of a called procedure stands for its late requests."""
+    symbols = ex.symbols
+    if isinstance(symbols.names.get(word.text), ir.MessageDecl | BrokenName):
+        return resolve_message(ex, word)
+    kinds = [kind for kind in symbols.late_kinds.values() if kind.has_name(word)]
+    kinds = [kind for kind in kinds if kind.procedure.span.source.qualifier == word.span.source.qualifier] or kinds
+    if len(kinds) == 1:
+        role = kinds[0].procedure.role
+        symbols.uses.record(s.Word(word.span, word.text.rpartition(".")[2]), owner=role.name if role else "")
+        return kinds[0].message
+    if kinds:
+        names = [*dict.fromkeys(f"`{kind.procedure.qualified}`" for kind in kinds)]
+        hint = f"write {' or '.join(names)}" if len(names) > 1 else "give each calling role a procedure of its own"
+        ex.report.error("Q0422", f"`{word.text}` has several kinds of late requests", word.span, hint)
+    known = (symbols.names.get(word.text), *(role.members.get(word.text) for role in symbols.roles.values()))
+    if any(isinstance(each, Procedure) for each in known) and not symbols.broken:
+        hint = "only a procedure that assigns or sends has them, and only if a `call` of it can time out"
+        ex.report.error("Q0422", f"`{word.text}` has no late requests", word.span, hint)
+    return resolve_message(ex, word)
+
+
 # --- in formulas ------------------------------------------------------------------------------------
 
 
 def message_set(ex: Expressions, span: Span, word: s.Word, scope: Scope, flying: bool) -> ir.Expr:
     """The set of all messages of a kind sent so far, or of those in transit."""
-    decl, networking = resolve_message(ex, word), Networking(ex.symbols)
+    decl, networking = _resolve_in_formula(ex, word), Networking(ex.symbols)
     _record_message_access(ex, decl, span, scope, flying)
     if not flying:
         return replace(networking.sent_variable(decl, span), origin=ir.Origin.SENT)
@@ -72,6 +94,8 @@ def _record_message_access(ex: Expressions, decl: ir.MessageDecl, span: Span, sc
     """Record that a formula reads the messages of a kind. Reports if it needs those in transit, which are not known."""
     scope.reads.record_access("flying" if flying else "sent", span)
     scope.reads.record_access("state", span)
+    if not flying and decl.name in ex.symbols.late_kinds:
+        scope.reads.record_access("internal", span)
     network = ex.symbols.network_of(decl.name)
     if flying and network.kind == "set" and not network.abstract:
         if network.span is None:  # the `network` line is wrong or missing, which has its own error
@@ -122,10 +146,10 @@ def _elaborate_transit_argument(
     fields: tuple[ir.Expr | None, ...]
     match given:
         case (s.Sent(flying=True) as pattern,):
-            decl = resolve_message(ex, pattern.message)
+            decl = _resolve_in_formula(ex, pattern.message)
             fields = _elaborate_pattern(ex, decl, pattern, scope)
         case (s.SentDomain(_, word, True),):
-            decl = resolve_message(ex, word)
+            decl = _resolve_in_formula(ex, word)
             fields = (None,) * len(decl.layout)
         case (argument,) if isinstance((one := ex.infer_without_context(argument, scope)).type, t.Message):
             decl = ex.symbols.messages[one.type.name]
@@ -157,7 +181,7 @@ def report_misplaced_transit_reads(symbols: Symbols, spec: ir.Spec) -> None:
 
 def elaborate_sent(ex: Expressions, tree: s.Sent, scope: Scope) -> ir.Expr:
     """The condition that a message that matches the pattern was sent."""
-    decl = resolve_message(ex, tree.message)
+    decl = _resolve_in_formula(ex, tree.message)
     messages = message_set(ex, tree.message.span, tree.message, scope, tree.flying)
     fields = _elaborate_pattern(ex, decl, tree, scope)
     if isinstance(messages, ir.BagItems):

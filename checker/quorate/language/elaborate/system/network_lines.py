@@ -33,7 +33,7 @@ def enter_networks(ex: Expressions, items: Sequence[s.NetworkItem], *, for_proof
                 message = "a `synchronous` network must carry all messages, because all nodes share the rounds"
                 report.error("Q0441", message, others[0].span, "keep only one `network` line, without `for`")
             _check_endpoints(symbols, network, network.messages or rest)
-            network = _network_for_proofs(network) if for_proofs else network
+            network = network_for_proofs(network) if for_proofs else network
             if item.messages:
                 symbols.other_networks += (network,)
             else:
@@ -116,7 +116,7 @@ def _check_endpoints(symbols: Symbols, network: ir.Network, kinds: Collection[st
         raise ElaborationFailed
 
 
-def _network_for_proofs(network: ir.Network) -> ir.Network:
+def network_for_proofs(network: ir.Network) -> ir.Network:
     """The network that proofs use: the set of all messages sent, or for rounds the set of those in transit."""
     if network.synchronous:
         return replace(network, kind="round", abstract=True)

@@ -33,13 +33,15 @@ class StepPatterns:
         """
         found, symbols = [], self.ex.symbols
         for pattern, action in (self._resolve_pattern(each, "taken") for each in tree.steps):
+            family = self.steps.families.get(action.qualified)
             for each in (a for a in self.actions.values() if a is action or a.family_name == action.qualified):
-                same = replace(action, parameters=each.parameters[: len(action.parameters)])
+                same = action if family else replace(action, parameters=each.parameters[: len(action.parameters)])
                 where, part = self._pattern_conditions(pattern, same, scope, "`taken`")
                 if part is not None and not is_about_steps(part):
                     part = build.old(part)
                 guards = () if part is None and symbols.is_total(where) else map(with_fresh_uids, conditions)
-                found.append(ir.StepMatch(each.qualified, build.all_of([*guards, where]), part))
+                match = ir.StepMatch(each.qualified, build.all_of([*guards, where]), part)
+                found.append(family.match_for(each, match) if family else match)
         return tuple(found)
 
     def elaborate_fair_choice(self, item: s.FairChoiceItem, number: int) -> list[tuple[str, ir.Fairness]]:
@@ -47,6 +49,7 @@ class StepPatterns:
         ex, links = self.ex, len(self.ex.symbols.links)
         steps = [self._resolve_pattern(pattern, "fair any") for pattern in item.steps]
         actions = [action for _, action in steps]
+        names = tuple(each.qualified for action in actions for each in self._fair_members(action))
         binders, scope = bind_all(ex, item.bindings, Scope())
         condition = ex.check_optional_boolean(item.condition, scope)
         self._check_constant(scope, "the choice of these names")
@@ -68,17 +71,38 @@ class StepPatterns:
             matches, part = self._pattern_conditions(pattern, action, scope, "fairness")
             outcome = for_the_names(matches, part) if part is not None and is_about_steps(part) else None
             where = for_the_names(matches, None if outcome else part, fairness.where)
-            choice = ir.FairChoice(tuple(each.qualified for each in actions), positions, number)
+            choice = ir.FairChoice(names, positions, number)
             own = None if isinstance(where, ir.Const) and where.value else where
             found.append((action.qualified, replace(fairness, where=own, choice=choice, outcome=outcome)))
             self._check_parameter_types(
                 pattern, replace(actions[0], fairness=found[0][1]), replace(action, fairness=found[-1][1])
             )
-        return found
+        return [each for step, (_, part) in zip(steps, found, strict=True) for each in self._for_members(*step, part)]
+
+    def _fair_members(self, action: ir.ActionDecl) -> list[ir.ActionDecl]:
+        """The steps of a name that are not timeouts of calls."""
+        family = self.steps.families.get(action.qualified)
+        members = [action] if family is None else map(self.actions.__getitem__, family.members)
+        return [each for each in members if not each.is_fault]
+
+    def _for_members(
+        self, pattern: s.StepPattern, action: ir.ActionDecl, fairness: ir.Fairness
+    ) -> list[tuple[str, ir.Fairness]]:
+        """The fairness of a name as that of each of its steps."""
+        if (family := self.steps.families.get(action.qualified)) is None:
+            return [(action.qualified, fairness)]
+        if not (members := self._fair_members(action)):
+            self.steps.fairness.check_may_be_fair(replace(action, is_fault=True), pattern.span)
+        if not family.is_aligned and fairness.choice is not None and fairness.choice.parameters:
+            message = f"`{action.qualified}` is a called procedure, whose arguments cannot be names from `forall` here"
+            self.ex.report.error(
+                "Q0423", message, pattern.span, f"write `fair {action.qualified}` for each of its calls"
+            )
+        return [(each.qualified, family.fairness_for(each, fairness)) for each in members]
 
     def _resolve_pattern(self, pattern: s.StepPattern, keyword: str) -> tuple[s.StepPattern, ir.ActionDecl]:
         """The pattern with its arguments in the order of the parameters, and its action."""
-        action = self.steps.resolve_step(pattern.target, keyword, self.actions)
+        action = self.steps.resolve_step(pattern.target, keyword, self.steps.heads(self.actions.values()))
         if pattern.arguments is not None and action.kind == "lose":  # its parameters differ in proofs
             message = f"`{action.qualified}` takes no arguments here"
             self.ex.report.error("Q0303", message, pattern.span, Risky("delete the parentheses"))
