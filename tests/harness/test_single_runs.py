@@ -379,7 +379,7 @@ for body in (json.loads(line)["body"] for line in sys.stdin):
 
 @pytest.mark.slow
 def test_a_message_that_waits_for_the_disk_is_no_part_of_the_restart():
-    runs = trials(prepare([sys.executable, "-S", "-c", EPOCH_NODE], EPOCHS, seeds=3, seconds=4))
+    runs = trials(prepare([sys.executable, "-S", "-c", EPOCH_NODE], EPOCHS, seed=6, seeds=3, seconds=4))
     assert {run.judgement.trace.answer for run in runs} == {Conforms.YES}
     assert any("Store.send Hello" in run.coverage.steps for run in runs)
 
