@@ -34,14 +34,19 @@ CORRECTIONS = (
 """Lines of `syncobj.py`, each with its replacement."""
 
 
-def load_library(corrected: bool) -> Any:
-    """Return a new copy of the module `pysyncobj.syncobj`. The installed files do not change."""
+def read_library(corrected: bool) -> str:
+    """Return the source of the module `pysyncobj.syncobj`. The installed files do not change."""
     text = inspect.getsource(import_module("pysyncobj.syncobj"))
     for old, new in CORRECTIONS if corrected else ():
         if text.count(old) != 1:
             raise RuntimeError("the corrections are for another version: pip install pysyncobj==0.3.17")
         text = text.replace(old, new)
+    return text
+
+
+def load_library(corrected: bool) -> Any:
+    """Return a new copy of the module `pysyncobj.syncobj`."""
     module = ModuleType("pysyncobj.syncobj")
     module.__package__ = "pysyncobj"
-    exec(compile(text, "<pysyncobj.syncobj>", "exec"), vars(module))
+    exec(compile(read_library(corrected), "<pysyncobj.syncobj>", "exec"), vars(module))
     return module

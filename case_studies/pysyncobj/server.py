@@ -14,7 +14,7 @@ from quorate.record import Recorder
 
 Message = dict[str, Any]
 
-_MODES = ("follower", "candidate", "leader")
+MODES = ("follower", "candidate", "leader")
 _HANDLERS = {"request_vote": "on RequestVote", "append_entries": "on AppendEntries", "next_node_idx": "on AppendReply"}
 _NEVER = 10**9
 
@@ -84,13 +84,13 @@ class Tracer:
 
     def state(self) -> dict[str, Any]:
         """The fields of the spec."""
-        mode = _MODES[self._private("raftState")]
+        mode = MODES[self._private("raftState")]
         matched = self._private("raftMatchIndex") if mode == "leader" else {}
         return {
             "term": self._private("raftCurrentTerm"),
             "voted_for": self._names.get(self._private("votedForNodeId")),
             "last": len(self._journal) - 1,
-            "log": _entries(self._journal[1:]),
+            "log": translate_entries(self._journal[1:]),
             "saved_commit": self._saved_commit,
             "mode": mode,
             "commit": self._private("raftCommitIndex") - 1 if self._started else 0,
@@ -158,21 +158,21 @@ class Tracer:
                 to,
                 term=message["term"],
                 prev_term=message["prevLogTerm"],
-                entries=_entries(message["entries"]),
+                entries=translate_entries(message["entries"]),
                 leader_commit=message["commit_index"] - 1,
             )
 
     def _set_mode(self, set_mode: Callable[[int], None], mode: int) -> None:
         set_mode(mode)
-        if _MODES[mode] == "follower" and not self._in_handler:
+        if MODES[mode] == "follower" and not self._in_handler:
             self.recorder.event("step_down")
 
     def _append(self, add: Callable[[bytes, int, int], None], command: bytes, index: int, term: int) -> None:
-        if not self._in_handler and _value(command) == "noop":
+        if not self._in_handler and command_name(command) == "noop":
             self.recorder.event("become_leader")  # the first entry of a new leader
         add(command, index, term)
         if not self._in_handler:
-            self.recorder.event("client_request", v=_value(command))
+            self.recorder.event("client_request", v=command_name(command))
 
     def _commit(self, commit: Callable[[int], None], index: int) -> None:
         commit(index)
@@ -195,11 +195,12 @@ def _wrap(target: object, method: str, wrapper: Callable[..., object]) -> None:
     setattr(target, method, partial(wrapper, getattr(target, method)))
 
 
-def _entries(entries: list[tuple[bytes, int, int]]) -> dict[int, object]:
-    return {index - 1: {"term": term, "value": _value(command)} for command, index, term in entries}
+def translate_entries(entries: list[tuple[bytes, int, int]]) -> dict[int, object]:
+    """Return entries of the library's log as those of the spec, by their index there."""
+    return {index - 1: {"term": term, "value": command_name(command)} for command, index, term in entries}
 
 
 @cache
-def _value(command: bytes) -> str:
-    """The name in a write. A command is a byte for its kind, and then a method with its arguments."""
+def command_name(command: bytes) -> str:
+    """Return the first argument of a replicated method. A command is a byte for its kind, and then the call."""
     return str(pickle.loads(command[1:])[1][0]) if command[0] == 0 else "noop"
