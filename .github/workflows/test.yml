@@ -62,6 +62,10 @@ jobs:
         with:
           node-version: "26"
           package-manager-cache: false
+      - uses: actions/setup-go@d8cbb8045d7f43706b9177cceb36c1f91a6644d5 # v7.1.0
+        with:
+          go-version: stable # for the manual's example with testing/synctest
+          cache: false
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq clang spin vim
       - name: Download today's TLC and Community Modules # a failure then shows that the pinned ones are out of date
         if: env.QUORATE_THOROUGH

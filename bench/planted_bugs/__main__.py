@@ -1,7 +1,7 @@
 """`python -m bench.planted_bugs [BUG...]`: how soon `quorate test` finds each bug that is planted in PySyncObj.
 
-It first tests the correct library with `--seeds`, which must give no false alarm. Then it tests each bug with the default
-seeds on one core, without shrinking. The last column is what shrinking adds, in mean seeds of the correct library.
+It first tests the correct library with `--seeds`, which must give no false alarm. Then it tests each bug with the
+default seeds on one core, without shrinking. The last column is what shrinking adds, in seeds of the correct library.
 """
 
 import json

@@ -1,4 +1,4 @@
-"""The messages and the status of `node.py`, as events of `raft_pysyncobj.spec`. The library's indices are one higher."""
+"""The messages and status of `node.py`, as events of `raft_pysyncobj.spec`. The library's indices are one higher."""
 
 import pickle
 import sys
@@ -37,7 +37,10 @@ def translate(term: int, body: Json) -> Json | None:
             }
         case "next_node_idx":
             kind = "AppendReply"
-            fields = {"success": message["success"], "matched": message["next_node_idx"] - 2 if message["success"] else 0}
+            fields = {
+                "success": message["success"],
+                "matched": message["next_node_idx"] - 2 if message["success"] else 0,
+            }
         case _:
             return None
     return {"type": kind, "term": message.get("term", term), **fields}

@@ -1,6 +1,7 @@
 """The smallest benchmarks run, and have the expected results."""
 
 import shutil
+import sys
 from pathlib import Path
 
 import pytest
@@ -12,6 +13,8 @@ from bench.__main__ import liveness_configurations
 from bench.breadth import jobs
 from bench.breadth.__main__ import measure
 from bench.measure import Failed
+from bench.planted_bugs.__main__ import run_test
+from bench.planted_bugs.bugs import BUGS, edit_library
 
 
 @pytest.mark.costly
@@ -97,3 +100,16 @@ def test_a_job_of_the_benchmark_of_breadth_fails_with_another_exit_code() -> Non
     assert measure(job, 2, job.command, 600).code == 0
     with pytest.raises(Failed, match="ended with code 2"):
         measure(job, 2, "quorate fmt missing.spec", 600)
+
+
+@pytest.mark.slow
+def test_each_planted_bug_changes_the_library_in_its_own_way() -> None:
+    assert len({edit_library(bug) for bug in (None, *BUGS.values())}) == len(BUGS) + 1
+
+
+@pytest.mark.costly
+@pytest.mark.slow
+@pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")
+@pytest.mark.parametrize(("name", "outcome"), [("", "passed"), ("always_truncates", "violated")])
+def test_the_library_fails_only_with_a_planted_bug(name: str, outcome: str) -> None:
+    assert run_test(BUGS.get(name), 300, "--seeds", "4", "--shrink", "0").verdict["outcome"] == outcome

@@ -2,6 +2,7 @@
 
 import os
 import re
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -64,6 +65,8 @@ def test_pages_show_outputs() -> None:
 def test_commands_print_what_the_page_shows(page: Path, tmp_path: Path, request: pytest.FixtureRequest) -> None:
     """Runs the commands of a page in order, in a directory that is empty or has the files of a checkout."""
     text = page.read_text(encoding="utf-8")
+    if "```go\n" in text and not shutil.which("go"):
+        pytest.skip("no Go (conda-forge: go-nocgo)")
     if "Begin in an empty directory" not in text:
         for entry in ROOT.glob("[!.]*"):
             (tmp_path / entry.name).symlink_to(entry)
@@ -96,6 +99,7 @@ def _output_of(directory: Path, block: Block) -> str:
     outside = {key: value for key, value in os.environ.items() if not key.startswith(("GITHUB_", "QUORATE_LOOK"))}
     env = {**outside, "PATH": path, "COLUMNS": "110", "QUORATE_CACHE": without_results(Path(f"{directory}-cache"))}
     env["QUORATE_ALLOW"] = f"{ROOT}/"  # the files of the checkout are links
+    env["GOFLAGS"] = "-vet=off '-gcflags=all=-N -l -dwarf=false'"  # a first build compiles the standard library
     command = ["sh", "-c", block.text]
     ran = subprocess.run(command, cwd=directory, env=env, capture_output=True, text=True, timeout=600)
     assert ran.returncode == int(block.mark.removeprefix("exit code ") or 0), ran.stdout + ran.stderr
