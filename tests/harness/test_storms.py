@@ -16,6 +16,7 @@ pytestmark = pytest.mark.slow
 
 NETWORK = "lossy, duplicating, reordering"
 TIGHT = SPEC.replace("0..999", "0..998")
+UNBOUNDED = SPEC.replace("0..999", "Count") + "type Count = 0..\n"
 BUSY = """
 if kind == "init":
     peers, wake = [each for each in body["node_ids"] if each != me], now + 0.2
@@ -83,7 +84,8 @@ def test_a_storm_has_only_the_faults_that_are_allowed(network, without, faults):
 
 
 @pytest.mark.parametrize(
-    ("text", "operations", "planned", "most"), [(SPEC, None, 20, 150), (SPEC, 7, 4, 7), (TIGHT, None, 10, 20)]
+    ("text", "operations", "planned", "most"),
+    [(SPEC, None, 20, 150), (SPEC, 7, 4, 7), (TIGHT, None, 10, 20), (UNBOUNDED, None, 20, 150)],
 )
 def test_a_storm_exceeds_neither_the_operations_nor_the_ranges_that_fit_them(text, operations, planned, most):
     record, _ = storm(1, text, workload="lin-kv", operations=operations, without=("crash",))

@@ -91,6 +91,8 @@ def _is_tight_range(part: object) -> bool:
     match part:
         case ir.Range(ir.Const(value=low), ir.Const(value=high)):
             return bool(high - low < _WIDE_RANGE)
+        case ir.Range(high=ir.Read(origin=ir.Origin.BOUND)):  # an unbounded type
+            return False
         case _:
             return isinstance(part, ir.Range)
 
