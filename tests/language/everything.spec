@@ -285,6 +285,21 @@ instance constrained
         blocked n0 count
         assert total == 1
 
+role Client
+    procedure fetch(k in Key): Value?
+        let found = call Db.get(k) on timeout none
+        return found
+
+    process poll(t in Thread)
+        volatile tries: 0..2 = 0
+        while tries < 2
+            for k in Key
+                asking: call put(k) on timeout
+                    call log(k) without faults
+                    retry
+                fetch(k) on timeout break
+            wait until ready
+
 private proof
 
 folded later, Server.agrees

@@ -278,7 +278,8 @@ def test_components_that_double_at_each_level_are_refused_early() -> None:
 LOCAL_WORDS = {
     *("Binding.names", "Fold.accumulator", "Labelled.label", "LetStatement.name", "Parameter.name", "FaultItem.kind"),
     *("NetworkItem.flags", "HandlerItem.parameter", "ExtensionStatement.names", "AfterItem.names", "FairItem.names"),
-    *("AssumingSlowLine.names", "ProofItem.names", "ProofItem.induction"),
+    *("AssumingSlowLine.names", "ProofItem.names", "ProofItem.induction", "ThreadVariable.name"),
+    *("WaitStatement.label", "RemoteCallStatement.label", "RemoteCallStatement.variable"),
 }
 
 

@@ -238,8 +238,8 @@ GUESSES = {
     "liveness L\n    <>[]b": "liveness L\n    eventually always b",
 }
 ADVICE = {
-    "    if b\n        return\n    x := 1": "there is no `return`",
-    "    return x": "a procedure returns nothing",
+    "    if b\n        return\n    x := 1": "use `if` and `else`",
+    "    return x": "use `if` and `else`",
     "    row := row with dirty = true": "`r.dirty := …`",
     "    either\n        x := 1\n    or\n        x := 2": "`pick first in Bool`",
     "    any {\n        b,\n        b\n    }": "`pick first in Bool`",
@@ -279,8 +279,8 @@ ADVICE = {
     "    let k = s.oneOf()": "`pick x in s`",
     "    owner := log.nth(0)": "first position is 1",
     "    with k in Node\n        skip": "`pick k in …`",
-    "    for k in Node:\n        skip": "no loops",
-    "    break": "no loops",
+    "    for k in Node:\n        skip": "delete the colon",
+    "    break": "write `return`",
     "    raise Error": "`assert`",
     "    print(x)": "`--watch`",
     "    if (b) {\n        skip\n    }": "no braces",

@@ -59,7 +59,12 @@ def shown(tree: object) -> str:
         case None:
             return "-"
         case s.Tree():
-            unwritten = ("span", "left_out", "owner")
+            unwritten = (
+                "span",
+                "left_out",
+                "owner",
+                *["result"] * (isinstance(tree, s.ActionItem) and not tree.result),
+            )
             parts = [shown(getattr(tree, part.name)) for part in fields(tree) if part.name not in unwritten]
             return f"{type(tree).__name__}[{'; '.join(parts)}]"
         case _:

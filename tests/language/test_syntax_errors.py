@@ -101,7 +101,7 @@ STATEMENTS = {
     "let x == 3": "11 == Q0104: `let` needs `=` before its value;",
     "let 3 = x": "9 3 Q0101: unexpected `3`: expected a name after `let`; the syntax is `let x = value`",
     "requires x": "5 requires Q0106: `requires` does not start a statement; did you mean",
-    "while x": "5 while Q0106: `while` does not start a statement; there are",
+    "while x": "5 while x Q0112: `while` has no block",
     "action b": "5 action Q0106: `action` does not start a statement; `action` starts a declaration: remove the",
     "require": "12 Q0101: the line ends too early: expected an expression after `require`; the syntax is",
     "send M x": "12 x Q0101: unexpected `x`: expected the end of the line, `(`, `after`, `from` or `to` after `M`; the",

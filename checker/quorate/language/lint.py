@@ -1,6 +1,7 @@
 """Warnings about valid specs that probably contain a mistake."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from math import prod
 
 from quorate.language import ir
@@ -8,6 +9,7 @@ from quorate.language import types as t
 from quorate.language.analyses.clocks import stopped_clocks
 from quorate.language.analyses.expressions import Analysis, has_assertions
 from quorate.language.analyses.liveness import liveness_binders, liveness_formulas
+from quorate.language.analyses.threads import repeated_late_calls
 from quorate.language.analyses.type_sizes import MAX_TYPE_SIZE, size_in_instance
 from quorate.language.traverse import binders, expressions, statements, subterms, walk_parts
 from quorate.source import Diagnostic, Severity, Span
@@ -27,6 +29,7 @@ def lint_warnings(spec: ir.Spec) -> tuple[Diagnostic, ...]:
         *idle,
         _warn_of_crashes_without_effect,
         _warn_of_many_byzantine_messages,
+        _warn_of_endless_late_requests,
     )
     found = [diagnostic for part in parts for diagnostic in part(spec)]
     return tuple(sorted(found, key=lambda diagnostic: diagnostic.order))
@@ -77,6 +80,20 @@ def _warn_of_many_byzantine_messages(spec: ir.Spec) -> Iterator[Diagnostic]:
 _MAX_BYZANTINE_MESSAGES = 10_000
 
 
+def _warn_of_endless_late_requests(spec: ir.Spec) -> Iterator[Diagnostic]:
+    if (call := next(repeated_late_calls(spec), None)) is None:
+        return
+    causes = {"timeouts", *("crashes" for action in spec.actions if action.kind == "crash")}
+    for instance in spec.instances:
+        limits = dict(instance.limits)
+        if "messages" not in limits and not causes <= limits.keys() and not instance.constraints:
+            message = (
+                f"`{instance.name}` has no limit for late requests, and a thread can repeat the call of `{call.name}`"
+            )
+            hint = "add `messages <= 1`; otherwise a search may not end"
+            yield replace(_warning("Q0823", message, instance.span, hint), notes=(("it is called here", call.span),))
+
+
 def _expects_a_violation(spec: ir.Spec) -> bool:
     """Whether the spec demonstrates a violation, which then has the role of a `reachable` property."""
     return any(isinstance(e, ir.ExpectViolated) for i in spec.instances for e in i.expected)
@@ -93,7 +110,7 @@ def _all_statements(spec: ir.Spec) -> Iterator[ir.Statement]:
 
 
 def _warn_of_unread_state(spec: ir.Spec) -> Iterator[Diagnostic]:
-    read = _read_variables(spec)
+    read = _read_variables(spec) | {f.variable for p in spec.processes for f in p.fields if f.kind != "variable"}
     for variable in spec.variables:
         if variable.kind not in ("limit", "queued") and not variable.is_network_state and variable.name not in read:
             yield _warning(
@@ -172,7 +189,8 @@ def _warn_of_unused_messages(spec: ir.Spec) -> Iterator[Diagnostic]:
     read = _read_variables(spec)
     queried = {variable.message for variable in spec.variables if variable.kind == "sent" and variable.name in read}
     handled = {action.message for action in spec.actions if action.kind == "on"}
-    for message in spec.messages:
+    late = {kind for procedure in spec.called_procedures for kind in procedure.messages}
+    for message in (each for each in spec.messages if each.name not in late):
         if message.name not in handled and message.name not in queried:
             hint = f"handle it with `on {message.name}(m)`, use `sent {message.name}(…)` in a property, or remove it"
             yield _warning("Q0809", f"`{message.name}` is never received or read", message.span, hint)
@@ -220,7 +238,8 @@ def _warn_of_limits_without_effect(spec: ir.Spec) -> Iterator[Diagnostic]:
 def _warn_of_missing_fairness(spec: ir.Spec) -> Iterator[Diagnostic]:
     property_ = next((each for each in spec.liveness if not each.recurring), None)
     if property_ and spec.actions and not any(action.fairness for action in spec.actions):
-        steps = [action.qualified for action in spec.actions if action.kind in ("action", "timeout", "on")]
+        own = (action for action in spec.actions if action.kind in ("action", "timeout", "on") and not action.is_fault)
+        steps = [*dict.fromkeys(action.family_name for action in own)]
         examples = " or ".join(f"`fair {name}`" for name in steps[:_MAX_EXAMPLES])
         hint = f"for each step that must be taken if it stays enabled, add a line such as {examples}"
         message = f"no step is fair, so every step may fail to happen, and `{property_.name}` is probably violated"

@@ -14,6 +14,7 @@ from typing import cast
 from quorate.interpret.spans import span_place
 from quorate.language import ir
 from quorate.language.analyses.senders import delivery_notes
+from quorate.language.analyses.threads import thread_notes
 from quorate.language.analyses.unbounded_orders import unbounded_orders
 from quorate.language.load import reload_with_warnings, with_total_maps
 from quorate.language.private_proofs import check_private_proofs
@@ -180,7 +181,7 @@ def _run_proof(
             *rechecks,
             *inherited_proofs.notes,
             *_network_notes(proof_plan.spec),
-            *map(gap_note, delivery_notes(spec)),
+            *map(gap_note, (*delivery_notes(spec), *thread_notes(spec))),
             *advice,
         ),
     ), accepted

@@ -22,6 +22,7 @@ from quorate.language.analyses.expressions import Analysis, has_assertions
 from quorate.language.analyses.first_elements import sorts_ordered_by_choose
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.analyses.senders import delivery_notes
+from quorate.language.analyses.threads import thread_notes
 from quorate.language.analyses.unbounded_types import instance_type_bounds
 from quorate.language.passes.branches import with_branch_flags
 from quorate.language.passes.claims import without_liveness
@@ -176,7 +177,7 @@ def _with_notes(task: _InstanceCheck, answer: Answer, verdict: Verdict, liveness
     all_notes = (
         *state_count_notes(spec, decl),
         *length_mismatch_notes(decl, verdict),
-        *map(gap_note, delivery_notes(spec)),
+        *map(gap_note, (*delivery_notes(spec), *thread_notes(spec))),
         *answer.notes,
         *bound_notes(spec, decl, verdict),
         *_omission_notes(task, answer),

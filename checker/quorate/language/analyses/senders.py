@@ -9,7 +9,7 @@ from quorate.language.traverse import walk_with_callees
 
 def delivery_notes(spec: ir.Spec) -> Iterator[str]:
     """The network of each kind of messages, if they differ, and the kinds that a stop does not lose."""
-    if spec.other_networks:
+    if sum(network.span is not None for network in spec.networks) > 1:  # that of late requests is not written
         yield f"the networks are assumed to be {'; '.join(_describe_networks(spec))}"
     yield from _never_lost_notes(spec)
 

@@ -55,7 +55,7 @@ class StepFairness:
 
     def check_may_be_fair(self, action: ir.ActionDecl, span: Span) -> None:
         """Report a step to which a line at `span` cannot give fairness."""
-        if action.kind in ("crash", "stop", "lie", "lose", "partition") or action.is_fault:
+        if not action.may_be_fair:
             hint = "delete the line: a fault may happen, but never has to"
             self.symbols.report.error("Q0426", f"`{action.family_name}` is a fault, which cannot be fair", span, hint)
 

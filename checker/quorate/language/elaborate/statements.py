@@ -302,7 +302,7 @@ class BodyElaborator:
                 elif name.text == "sync":
                     hint = "to sync the disk, write `sync` or `sync field`, without parentheses"
                 elif owner is not None:
-                    hint = f"the procedure of this name can be called only in `role {owner.name}`"
+                    hint = f"the procedure of this name can be called only in `role {owner.name}`, or with `call`"
                 foreign = () if owner or name.text in self.symbols.not_values else habits.STATEMENTS
                 self.symbols.fail_unknown_name(name, "procedure", procedures, "Q0201", hint, foreign)
             case _:

@@ -264,6 +264,11 @@ class ActionDecl(Declared, HasOrigin):
         return self.kind in ("action", "timeout", "on", "heal") and not self.is_fault
 
     @property
+    def may_be_fair(self) -> bool:
+        """Whether the step is not a fault, which may happen but never has to."""
+        return self.kind not in ("crash", "stop", "lie", "lose", "partition") and not self.is_fault
+
+    @property
     def fairness_conditions(self) -> tuple[Fairness, ...]:
         """Its `fairness` as single conditions."""
         return () if self.fairness is None else (replace(self.fairness, more=()), *self.fairness.more)

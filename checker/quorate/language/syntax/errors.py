@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from itertools import pairwise
 
 from quorate.language.syntax import habits
+from quorate.language.syntax.concurrency_habits import diagnose_concurrency_habit
 from quorate.language.syntax.failure import ParseFailure
 from quorate.language.syntax.idioms import diagnose_idiom
 from quorate.language.syntax.keywords import BINARY, PREFIX, word_set
@@ -30,6 +31,8 @@ def explain_parse_failure(failure: ParseFailure) -> Diagnostic:
         _diagnose_foreign_symbol_use,
         _diagnose_reserved_word,
     )
+    if found := diagnose_concurrency_habit(failure):
+        return found
     if found := _diagnose_choose(failure) or _diagnose_nested_option(failure) or diagnose_idiom(failure):
         return found
     found = next(filter(None, (known(failure) for known in mistakes)), None) or _expected_tokens_error(failure)
@@ -48,8 +51,12 @@ _KEYWORDS = {
         define after fair strongly invariant lemma step reachable terminal liveness proof instance replace extend
         initially refinement explicit folded private single type deprecated shared component"""
     ),
-    "member": word_set("durable volatile ghost on action timeout procedure define fault buffered send replace extend"),
-    "statement": word_set("fair strongly require let pick send sync if elif else skip assert"),
+    "member": word_set(
+        "durable volatile ghost on action timeout procedure process define fault buffered send replace extend"
+    ),
+    "statement": word_set(
+        "fair strongly require let pick send sync if elif else skip assert call wait while for return"
+    ),
     "instance_line": word_set("check allow expect constraint view engine scenario"),
     "premise_line": word_set("from unfolding induction decreases while least by"),
 }
@@ -62,7 +69,7 @@ _PLACES = {
 }
 _EXAMPLES = {
     "item": "declarations start with a keyword such as `state`, `message`, `role`, `action` or `invariant`",
-    "member": "a role contains `durable` and `volatile` fields, `on`, `action`, `timeout`, `define` and `fault`",
+    "member": "a role contains `durable` and `volatile` fields, `on`, `action`, `process`, `define` and `fault`",
     "statement": "statements are `x := …`, `require`, `let`, `pick`, `send`, `if`, `skip` and calls such as `reset()`",
     "instance_line": "an instance contains `Name = value`, `crashes <= 1`, `check`, `allow deadlock` and `expect`",
     "premise_line": "list the properties that the proof uses: `from LemmaA, LemmaB`, or write `decreases {x in S | …}`",
@@ -296,7 +303,9 @@ def _diagnose_foreign_symbol_use(failure: ParseFailure) -> Diagnostic | None:
             return failure.diagnostic("`?` is not an operator", "write `if c then a else b`")
         case ".." if in_formula:
             return failure.diagnostic("a range needs parentheses here", "write `(low..high)`")
-        case ":" if "in" in failure.expected and failure.first_word in word_set("action timeout procedure define"):
+        case ":" if "in" in failure.expected and failure.first_word in word_set(
+            "action timeout procedure process define"
+        ):
             return failure.diagnostic(
                 "parameters are declared with `in`, not `:`", f"write `{previous} in …`", write="in", safe=True
             )
@@ -322,7 +331,9 @@ def _diagnose_reserved_word(failure: ParseFailure) -> Diagnostic | None:
 # Tokens that may follow an expression, the most informative first.
 _CLOSING = (":", "then", "else", "|", "->", ")", "]", "}", "=", ":=", "_NL")
 _BINDERS = word_set("sum fold reach choose")  # names, unless a binding follows
-_FIRST_WORDS = word_set("deprecated explicit folded private assert unfolding induction")  # names, except at line start
+_FIRST_WORDS = word_set(
+    "deprecated explicit folded private assert unfolding induction process call wait"
+)  # names, except at line start
 # The syntax of each construct, by its first word.
 _SYNTAX_EXAMPLES = {
     "spec": "`spec Name`, or `spec Name extends base`, or `spec Name extends base, another`",
@@ -355,6 +366,9 @@ _SYNTAX_EXAMPLES = {
     "action": "`action propose(b in Ballot, v in Value)`, with statements on indented lines below",
     "timeout": "`timeout expire(n in Node)`, with statements on indented lines below",
     "procedure": "`procedure accept(v in Value)`, with statements on indented lines below",
+    "process": "`process handle` or `process handle(t in Thread)`, with statements on indented lines below",
+    "call": "`call put(k, v)` or `let x = call n.get(k)`, optionally with `on timeout …` or `without faults`",
+    "wait": "`wait` or `wait until condition`, optionally with `on timeout …`",
     "define": "`define chosen(v in Value) = …`",
     "fair": "`fair`, `strongly fair` or `fair where condition` in a step, or `fair step_name` outside of it",
     "strongly": "`strongly fair`",
@@ -467,6 +481,7 @@ def _syntax_hint(failure: ParseFailure) -> str | None:
         is_keyword &= text not in _BINDERS or "in" in [each.text for each in failure.line[position + 2 : position + 5]]
         is_keyword &= not (position == 1 and failure.first_word == "extend")
         is_keyword &= text not in _FIRST_WORDS or position == 0
+        is_keyword &= not (text in ("on", "timeout") and failure.start == "statement")
         is_keyword &= not (failure.first_word == "spec" and text in ("proof", "except"))
         is_keyword &= not (text == "step" and failure.line[position - 1].text == "every")
         if text in (")", "]", "}"):

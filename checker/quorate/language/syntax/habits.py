@@ -64,7 +64,10 @@ _CHOICE = "write an action for each alternative, or `pick first in Bool` and the
 _ALL = "write each part on a line of its own: a statement such as `require …` in a step, a formula in a property"
 _RECORD = "declare `record Name(field: Type)`, and write `Name(field: value)`"
 _STATE = "declare variables with `state`, and fields of a role with `durable` or `volatile`"
-_NO_LOOPS = "there are no loops: compute with `sum` or `fold`, or assign with `forall n in Node: m[n] := …`"
+SLEEP = "in a process, write `wait`, which lets other steps happen for any time"
+SPAWN = (
+    "declare `process name(t in Thread)` in a role: one thread for each `t` then starts whenever its `require` allows"
+)
 _PRIME = "assign with `:=`, whose value later statements see; a `step` property reads the old state with `old(x)`"
 _TUPLE = "write a sequence as `[a, b]`; for a tuple, declare a `record`"
 _COMMENT = "comments begin with `#`"
@@ -124,18 +127,20 @@ LINES = (
     Habit(r"EXTENDS\b", "numbers, sets and sequences are built in; for another spec, write `spec Name extends base`"),
     Habit(r"(?:module|-+ *MODULE)\b", "start the file with `spec` and a name"),
     Habit(r"\(\*", f"{_COMMENT}, and end with their line"),
-    Habit(rf"(?:while|for){_ALONE}", _NO_LOOPS),
+    Habit(
+        rf"(?:while|for){_ALONE}", "a loop is a statement of a `process`; in a formula, use `forall`, `sum` or `fold`"
+    ),
     Habit(
         rf"(?:match|switch){_ALONE}", "test the case of a value with `if x is name`, and read its fields with `x.field`"
     ),
-    Habit(r"return +[^\s#]", "the value of a `define` is its expression; a procedure returns nothing"),
+    Habit(r"return +[^\s#]", "the value of a `define` is its expression; `return` is a statement of a `procedure`"),
     Habit(r"assert +[^\s#]", "use `invariant` for a condition on all states, `require` for the guard of a step"),
     Habit(rf"(?i:var|variables?){_ALONE}", _STATE),
     Habit(
         r"(?i:init)\b",
         "write the initial value in the declaration, `state x: T = value`, or a formula after `initially`",
     ),
-    Habit(r"process\b", "describe the behaviour of nodes in a `role`"),
+    Habit(r"process\b", "move the process into a `role`, whose nodes each run it"),
     Habit(r"(?:struct|class)\b", "declare a record: `record Vote(ballot: Ballot, value: Value)`"),
     Habit(r"property\b", "declare properties with `invariant`, `step`, `reachable` or `liveness`"),
     Habit(r"(?i:theorem)\b", "declare what is to be proved as an `invariant` or a `lemma`"),
@@ -163,7 +168,8 @@ DECLARATIONS = (
 """At the start of a declaration or of a member of a role."""
 
 STATEMENTS = (
-    Habit(rf"return{_LAST}", "there is no `return`: use `if` and `else`, or `require` to disable the whole step"),
+    Habit(rf"(?:\w+\.)?[Ss]leep\(.*\){_LAST}|yield{_LAST}", SLEEP, ("wait",)),
+    Habit(r"(?:\w+\.)?(?:create_task|ensure_future|gather|spawn|fork)\(", SPAWN),
     _safe_respelling(rf"pass{_LAST}", "skip"),
     _safe_respelling(r"(?:await|when)(?= +[\w(])", "require"),
     _safe_respelling(r"(?:val|const)(?= +\w+ *=)", "let"),
@@ -182,14 +188,11 @@ STATEMENTS = (
         r"broadcast[ (]",
         "write `send M(…) to each n in Role`, with the role of the receivers; `where n != self` leaves out the sender",
     ),
-    Habit(
-        rf"goto{_ALONE}", "there are no labels: keep the place in a variable of an `enum`, which each action requires"
-    ),
+    Habit(rf"goto{_ALONE}", "there is no `goto`: in a process, use `while`, `continue`, `break` and `return`"),
     Habit(
         rf"(?:raise|throw|try){_ALONE}",
-        "there are no exceptions: `assert` reports an error, `require` disables the step",
+        "there are no exceptions: `assert` reports an error, `require` disables the step, `return` ends a thread",
     ),
-    Habit(rf"(?:break|continue){_LAST}", _NO_LOOPS),
     Habit(r"print\(", "a step prints nothing: a run shows each change, and `--watch` shows any expression"),
 )
 """At the start of a statement."""

@@ -420,7 +420,7 @@ def _is_label(symbols: list[_Symbol], position: int) -> bool:
     """Whether a word names an argument or a pause, in a place that allows a label."""
     following = [symbol.leaf for symbol in symbols[position + 1 : position + 3]]
     is_argument = position > 0 and symbols[position - 1].leaf.text in ("(", ",")
-    return following[0].text == ":" if is_argument else is_label_of_pause(following)
+    return following[0].text == ":" if is_argument else is_label_of_pause(symbols[position].leaf, following)
 
 
 @lru_cache(maxsize=1)

@@ -13,6 +13,7 @@ _BEFORE_NAME = word_set(
 _BEFORE_BINDING = word_set("sum fold reach choose")
 # After the block of an `if`, the tables of the parser also allow the next member of a role.
 _MEMBERS = word_set("on action timeout procedure process define durable volatile ghost fault replace extend")
+_FOREIGN_HEADS = word_set("try except catch finally defer go either or else default loop forever")
 _AFTER_OPERANDS = BINARY | word_set("not then else where by from to for of")
 
 
@@ -75,9 +76,14 @@ def is_step_name(word: Leaf, following: Leaf) -> bool:
     return following.type == "_NL" or (touches and following.text in ("(", "."))
 
 
-def is_label_of_pause(following: Sequence[Leaf]) -> bool:
-    """Whether a word at the start of a statement is a label, by the two symbols after it."""
-    return len(following) == 2 and following[0].text == ":" and following[1].text in ("call", "wait", "let")
+def is_label_of_pause(word: Leaf, following: Sequence[Leaf]) -> bool:
+    """Whether a word at the start of a statement is a label, by the two symbols after it.
+
+    The head of a block from another language is not, because its lines would then run unconditionally.
+    """
+    if word.text in _FOREIGN_HEADS or [each.text for each in following[:1]] != [":"]:
+        return False
+    return following[1].text in ("call", "wait", "let") and following[1].span.line == word.span.line
 
 
 def _is_variable_or_procedure(word: Leaf, rest: Iterator[Leaf]) -> bool:

@@ -14,7 +14,7 @@ from quorate.language import ir
 from quorate.language.passes.recurrences import is_recurrence_action
 from quorate.language.passes.slow_steps import is_slow
 from quorate.search.liveness.assumptions import join_words
-from quorate.search.liveness.fairness_trials import FAULTS, FairnessTrials
+from quorate.search.liveness.fairness_trials import FairnessTrials
 from quorate.search.liveness.ignored_messages import describe_ignored
 from quorate.search.liveness.replay import Loop, Violation
 from quorate.verdict import show
@@ -46,7 +46,7 @@ def fairness_advice(interpreter: Interpreter, loop: Loop, violation: Violation, 
         return f"`{starved}` is slow, and is never enabled in the loop; other fair steps may keep it waiting"
     weak = [step for step, group in allowed if group is not None and group not in taken]
     unfair = [step for step, group in steps if group is None and step.state not in loop.states]
-    wanted = [s for s in unfair if interpreter.spec.actions[s.action].kind not in FAULTS and (s, None) in allowed]
+    wanted = [s for s in unfair if interpreter.spec.actions[s.action].may_be_fair and (s, None) in allowed]
     if weak or wanted:
         trials = FairnessTrials(interpreter, loop, violation)
         weak, wanted = (sorted(each, key=trials.distance_to_goal) for each in (weak, wanted))
@@ -140,7 +140,7 @@ def _where(loop: Loop) -> str:
 def _why_stuck(interpreter: Interpreter, loop: Loop, unfair: list[EnabledStep], added: set[int]) -> str:
     """Describe a loop that no fairness would end. The `unfair` steps leave it. `added` actions do not count."""
     stops = len(loop.states) == 1
-    if stops and any(interpreter.spec.actions[step.action].kind not in FAULTS for step in unfair):
+    if stops and any(interpreter.spec.actions[step.action].may_be_fair for step in unfair):
         return "no fair step is enabled in the last state"
     idle = stops and any(after == loop.states[0] for _, after in interpreter.expand(loop.states[0]).steps)
     has_fair_links = any(network.fair for network in interpreter.spec.networks)
@@ -216,7 +216,7 @@ def _fairness_fix(actions: Sequence[ir.ActionDecl], word: str, needs_all: bool) 
         return f"widen its arguments or its condition in the `fair any` at {span.source.name}:{span.line}"
     if action.fairness is not None:
         return f"weaken the condition after `fair where` for `{action.qualified}`"
-    lines = dict.fromkeys(f"`{word} {each.qualified}`" for each in actions if each.fairness is None)
+    lines = dict.fromkeys(f"`{word} {each.family_name}`" for each in actions if each.fairness is None)
     if needs_all and len(lines) > 1:
         return f"add the lines {join_words(lines)} at the end of the spec"
     return f"add the line {' or '.join(lines)} at the end of the spec"

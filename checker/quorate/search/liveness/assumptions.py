@@ -44,9 +44,11 @@ def assumption_notes(spec: ir.Spec, holding: Sequence[tuple[ir.Liveness, Sequenc
     if any(action.origin is ir.Origin.FAULTS_END for _, actions in holding for action in actions):
         yield "only finitely many faults happen while the messages of one round are delivered"
     for_one_node = {action.qualified for action in spec.actions if action.kind == "lose" and action.role is not None}
+    written = {action.qualified: action.family_name for action in spec.actions if action.process_step}
     for property_, _ in holding:
+        excluded = dict.fromkeys(written.get(name, name) for name in property_.excluded if name not in for_one_node)
         parts = [_quoted_source(formula.span) for formula in (*property_.assumed, *property_.assumed_of_steps)]
-        if parts := [*parts, *(f"no {name}" for name in property_.excluded if name not in for_one_node)]:
+        if parts := [*parts, *(f"no {name}" for name in excluded)]:
             yield f"{property_.name} assumes, from some point on: {join_words(parts)}"
         if property_.slow:
             yield f"{property_.name} assumes partial synchrony: from some point on, {_slow_steps_text(property_)}"
@@ -98,6 +100,8 @@ def _fair_link_assumptions(network: ir.Network, handlers: Sequence[ir.ActionDecl
 def _fair_group_text(action: ir.ActionDecl) -> str:
     if action.fairness is not None and action.fairness.choice is not None:
         return _quoted_source(action.fairness.span)
+    if action.process_step is not None:
+        return action.family_name
     names = ", ".join(binder.name for binder in action.parameters)
     return f"{action.qualified}({names})" if names else action.qualified
 

@@ -22,7 +22,6 @@ from quorate.search.liveness.replay import Loop, Violation
 from quorate.support.breadth_first import BreadthFirst
 from quorate.support.work import PER_SECOND, Meter, TooCostly
 
-FAULTS = ("crash", "stop", "lie", "lose", "partition")
 """The kinds of steps that cannot be fair."""
 
 _WORK = PER_SECOND // 2
@@ -127,7 +126,7 @@ class FairnessTrials:
         """Yield the steps that change a state or that a bound disables, without the faults that the loop lacks."""
         for step in self._interpreter.steps(state):
             action = self._actions[step.action]
-            if action.kind in FAULTS and step.action not in self._repeated:
+            if not action.may_be_fair and step.action not in self._repeated:
                 continue
             if not isinstance(step, EnabledStep | CutStep):
                 raise step.error

@@ -250,6 +250,8 @@ class GraphBuilder:
     def _add_return(self, span: Span, value: s.ExprTree | None, scope: Scope, to: Targets) -> None:
         if to.returning is None:
             hint = "use `if` and `else`, or `require` to disable the whole step"
+            if self.bodies.is_declared("return", span, scope):
+                hint = "call a procedure with parentheses: `return()`"
             self.report.error("Q0475", "`return` is allowed only in a procedure or a process", span, hint)
         if value is not None and to.result is None:
             hint = "a process has no result; give that of a procedure a type, as in `procedure p(): Bool`"

@@ -32,7 +32,7 @@ ALLOWED = Allowlist(
     | groups.LIVENESS
     | groups.PLAIN_DECLARATIONS
     | constructs_of(ir.VariableDecl, "copy_of", kind="fault cut synced")
-    | constructs_of(ir.ActionDecl, "interrupts", kind="crash stop partition heal"),
+    | constructs_of(ir.ActionDecl, "interrupts is_fault", kind="crash stop partition heal"),
 )
 
 
