@@ -279,7 +279,7 @@ ADVICE = {
     "    let k = s.oneOf()": "`pick x in s`",
     "    owner := log.nth(0)": "first position is 1",
     "    with k in Node\n        skip": "`pick k in …`",
-    "    for k in Node:\n        skip": "delete the colon",
+    "    for k in Node:\n        skip": "write a `process`",
     "    break": "write `return`",
     "    raise Error": "`assert`",
     "    print(x)": "`--watch`",

@@ -54,7 +54,7 @@ action look(n in Nodes)
 #   help: declare it: `procedure reset`
     rest()
 #   ^^^^ Q0201: unknown procedure `rest`
-#   help: the procedure of this name can be called only in `role Node`
+#   help: the procedure of this name can be called only in `role Node`, or with `call`
     look()
 #   ^^^^ Q0201: unknown procedure `look`
 #   help: it is an action: move common statements into a `procedure`
