@@ -23,7 +23,7 @@ necessary.
 """
 
 NOTES = {
-    "Services": "Each design has its repair and its proof. `NAME_bug` removes the repair, and is copied with it.",
+    "Services": "Each design has its repair. `NAME_bug` removes the repair, and is copied with it.",
     "Components": "A design uses these specs as [components](../docs/language/components.md), and is copied with them.",
     "Reported bugs of real systems": (
         "These specs [model public bug reports](../docs/finding-bugs.md), not the code of the systems. Each has the\n"

@@ -167,10 +167,18 @@ def test_wrong_spec_is_violated_in_every_instance(path: Path) -> None:
         assert any(isinstance(expected, ir.ExpectViolated) and expected.steps for expected in decl.expected)
 
 
+RACES = {"idempotent_handler", "leader_election", "procrastinate", "state_lock"}
+"""Services that follow the source of a program to show a race. They give up after some faults, so they claim no
+liveness."""
+
+
 @pytest.mark.parametrize("path", [path for path in PROTOCOLS if path.parent.name == "services"], ids=_name)
 def test_a_service_is_short_and_has_a_bug_and_a_proof_of_liveness(path: Path) -> None:
     text = path.read_text(encoding="ascii")
-    assert len(text.splitlines()) < 100 and "\n    decreases " in text
+    if path.stem in RACES:
+        assert len(text.partition("\n# --- properties")[0].splitlines()) < 75
+    else:
+        assert len(text.splitlines()) < 100 and "\n    decreases " in text
     assert path.with_stem(f"{path.stem}_bug") in WRONG
 
 
