@@ -157,7 +157,8 @@ class NameMap:
 
     @cached_property
     def _changes_nothing(self) -> bool:
-        return self == NameMap()
+        """Whether the map has only entries about the search, which do not apply to single events."""
+        return not any(getattr(self, table) for table in (*_TRANSLATING, "values"))
 
     def rename_node(self, name: str | int) -> str | int:
         """The name of a node in the spec."""
