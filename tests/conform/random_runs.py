@@ -37,6 +37,16 @@ STEPS = """\
         y := m.v + 1
 """
 BROADCAST = "message B(v: 0..2) from Node\n"
+PING = """\
+    action ping(n in Node)
+        require n != self and y == 0
+        send P(x) to n
+
+    on P(m)
+        y := m.v
+
+message P(v: 0..2) from Node to Node
+"""
 INVARIANTS = (
     "",
     "forall p, q in Node: p != q and p.x == 2 => q.y == 0",
@@ -47,10 +57,10 @@ SILENT = ("Node.up", "Node.rest")
 
 
 @cache
-def little(network: str, top: bool, invariant: str) -> EventWriter:
+def little(network: str, top: bool, invariant: str, steps: str = "") -> EventWriter:
     own = "" if network == NETWORKS[0] else f"network {NETWORKS[0]} for B\n"
     more = BROADCAST + own + TOP * top + (f"invariant Claim\n    {invariant}\n" if invariant else "")
-    text = SPEC.format(network=network, faults="", top=STEPS + more)
+    text = SPEC.format(network=network, faults="", top=STEPS + steps + more)
     spec = spec_of(text)
     return EventWriter(spec, spec.instances[0])
 
@@ -239,6 +249,26 @@ def random_burst(rng: random.Random) -> Run:
         events.append({"node": other, "action": f"on {message['type']}", "received": message["id"], "is": {"x": x}})
     head = {"trace": 1, "nodes": head["nodes"], "messages": True, "ordered": True, "inputs": True}
     return Run(writer, (head, *events), SILENT[:1])
+
+
+def random_pings(rng: random.Random) -> Run:
+    """Return a trace whose inputs send several messages by steps that have no other effect, between silent steps."""
+    writer = little(rng.choice(NETWORKS), False, "", PING)
+    head = writer.header(next(iter(writer.driver.initial())))
+    nodes, events, arriving = head["nodes"]["Node"], list[Json](), list[Json]()
+    for turn in range(2):
+        values = sorted(rng.choices(range(3), k=rng.randint(1, 3)))
+        if rng.random() < 0.4:
+            rng.shuffle(values)
+        event: Json = {"node": nodes[turn]}
+        if arriving:
+            event |= {"received": rng.choice(arriving)["id"]} | rng.choice(({}, {"action": "on P"}))
+        arriving = [
+            {"id": f"p{turn}{i}", "type": "P", "to": nodes[1 - turn], "fields": {"v": v}} for i, v in enumerate(values)
+        ]
+        events.append(event | {"sent": arriving} | rng.choice(({}, {}, {"is": {rng.choice("xy"): rng.randrange(3)}})))
+    head = {"trace": 1, "nodes": head["nodes"], "messages": True, "ordered": True, "inputs": True}
+    return Run(writer, (head, *events), rng.choice((SILENT, SILENT[:1])))
 
 
 def as_inputs(events: Iterable[Json], rng: random.Random) -> Iterator[Json]:

@@ -20,7 +20,7 @@ from quorate.verdict import Conforms
 
 from tests.catalogue import seeds
 from tests.conform.checking import Json, check, raft, spec_of
-from tests.conform.random_runs import Run, random_burst, random_run
+from tests.conform.random_runs import Run, random_burst, random_pings, random_run
 
 YES, NO, UNKNOWN = Conforms.YES, Conforms.NO, Conforms.UNKNOWN
 
@@ -340,6 +340,36 @@ def test_each_of_several_equal_messages_arrives_as_its_network_allows(network: s
     assert beats({"node": "a", "sent": sent}, *map(receipt, received.split()), network=network) is NO
 
 
+@pytest.mark.parametrize("network", ["lossy, duplicating, reordering", "reordering", "lossy, fifo"])
+def test_a_rejection_does_not_try_each_subset_of_the_messages_of_an_input(network: str) -> None:
+    nodes = [f"p{i}" for i in range(20)]
+    sent = [message(f"{to}.{i}", "Beat", to, n=0) for i in range(2) for to in nodes]
+    lines = [{**INPUTS, "nodes": {"Node": nodes}}, {"node": "p0", "sent": sent, "is": {"heard": 1}}]
+    spec, options = spec_of(BEATS.format(network=network, more="")), ConformanceOptions(most_states=100)
+    assert RunChecker(spec, options=options).check(lines).answer.answer is NO
+
+
+@pytest.mark.parametrize(
+    ("more", "after"),
+    [
+        ("    action beat_and_note(p in Node)\n        heard := 1\n        send Beat(0) to p\n", {"heard": 1}),
+        ("action note(p in Node)\n    require not sent Beat\n    p.heard := 1\n", None),
+    ],
+)
+def test_a_message_is_not_sent_at_once_if_a_step_can_tell(more: str, after: Json) -> None:
+    event = {"node": "a", "sent": [message("b0", "Beat", "b", n=0)], **({"is": after} if after else {"action": "note"})}
+    assert beats(event, network="lossy, duplicating, reordering", more=more) is YES
+
+
+@pytest.mark.parametrize(("most", "last", "expected"), [(None, 8, YES), (2, 4, YES), (2, 5, NO)])
+def test_silent_steps_can_come_before_and_after_a_message(most: int | None, last: int, expected: Conforms) -> None:
+    more = "    durable count: 0..9 = 0\n    action tick\n        require count < 9\n        count := count + 1\n"
+    spec = spec_of(BEATS.format(network="reordering", more=more))
+    event = {"node": "a", "sent": [message("b0", "Beat", "b", n=0)], "is": {"count": last}}
+    checker = RunChecker(spec, NameMap(hidden=("Node.tick",), most_hidden=most))
+    assert checker.check([INPUTS, event]).answer.answer is expected
+
+
 def test_messages_that_omit_a_field_are_not_interchangeable() -> None:
     sent = {"node": "a", "sent": [message(name, "Beat", "b") for name in ("b0", "b1")]}
     later = receipt("b0", **{"is": {"heard": 1}}), receipt("b1", **{"is": {"heard": 0}})
@@ -608,8 +638,11 @@ def test_random_runs_have_the_answer_of_the_oracle(first: int) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("first", seeds(range(0, 900, 20), 1))
-def test_random_bursts_of_equal_messages_have_the_answer_of_the_oracle(first: int) -> None:
-    answers = compared(range(first, first + 20), random_burst)
+@pytest.mark.parametrize("draw", [random_burst, random_pings])
+def test_random_inputs_with_many_messages_have_the_answer_of_the_oracle(
+    first: int, draw: Callable[[random.Random], Run]
+) -> None:
+    answers = compared(range(first, first + 20), draw)
     assert answers[YES] and answers[NO]
 
 

@@ -14,11 +14,11 @@ from typing import NamedTuple
 from quorate.conform.match.event_matching import SentMessages
 from quorate.conform.match.messages import MAX_ASSIGNMENTS, Hypothesis
 from quorate.conform.match.successors import MAX_TRIED, Attempt, Successors
-from quorate.conform.resolve.actions import Candidate
+from quorate.conform.resolve.actions import Candidate, is_free_step
 from quorate.conform.resolve.events import ResolvedEvent
 from quorate.conform.resolve.members import EventForm
 from quorate.conform.resolve.patterns import MessagePattern, possible_broadcasts, unchecked_end
-from quorate.conform.stepping.action_bodies import always_sends
+from quorate.conform.stepping.action_bodies import always_sends, only_sends_one_message
 from quorate.conform.stepping.folding import UndecidedStep, surely_equal
 from quorate.conform.stepping.single_step import TakenStep
 from quorate.interpret.domains import Value
@@ -44,11 +44,14 @@ class _Progress(NamedTuple):
 class InputSteps:
     """Finds the steps of inputs. `silent` has the actions that may be silent, and `max_silent` how many in a row.
 
+    `is_stated`: the user has given this number, so it is not a limit of the search.
     `defers`: no other node can see a silent step, so those at the end of an input are left to the node's next event.
     Afterwards, `needs_more` says whether a further silent step would have reached a new run.
     """
 
-    def __init__(self, steps: Successors, silent: Collection[int], max_silent: int, defers: bool) -> None:
+    def __init__(
+        self, steps: Successors, silent: Collection[int], max_silent: int, is_stated: bool, defers: bool
+    ) -> None:
         self.steps, self._matcher, self._messages = steps, steps.matcher, steps.messages
         spec = steps.driver.spec
         self._may_be_silent = [not always_sends(action) for action in spec.actions]
@@ -58,6 +61,17 @@ class InputSteps:
         breaks = any(action.origin is ir.Origin.BREAK_CONNECTIONS for action in spec.actions)
         # The kinds of messages that can leave the network within an input, without being received.
         self._removable = self._matcher.transit_kinds if breaks else frozenset[str]().union(*steps.seen_losses)
+        self._independent = frozenset() if is_stated and max_silent else self._independent_kinds()
+
+    def _independent_kinds(self) -> frozenset[str]:
+        """Return the kinds of messages that no step reads, and that free steps send alone and without other effects."""
+        spec, sends = self.steps.driver.spec, self._matcher.sends
+        changing = (i for i, a in enumerate(spec.actions) if is_free_step(a) and not only_sends_one_message(spec, a))
+        read = [v for v in spec.variables if v.holds_messages and v.name in self._messages.inspected]
+        if any(v.message is None for v in read):  # queues hold several kinds
+            return frozenset()
+        excluded = {v.message for v in read}.union(*(sends[i] for i in changing))
+        return frozenset(each.name for each in spec.messages if each.name not in excluded)
 
     def runs_after_event(self, run: Hypothesis, resolved: ResolvedEvent, tried: list[Attempt]) -> Iterator[Hypothesis]:
         """Like `Successors.runs_after_event`. Silent steps can also come before a fault of a node that is up.
@@ -111,6 +125,9 @@ class InputSteps:
             if len(seen) > self.steps.max_states:
                 raise self.steps.too_many_states()
             self._note_progress(here, resolved)
+            if (sent := self._next_progress(self._send_independent(here, resolved, free))) is not None:
+                heappush(todo, (cost, next(numbers), 0, iter([sent])))
+                continue
             attempts = failed[sum(map(len, here.unsent))]
             if here.unsent or here.needs_core:
                 heappush(todo, (cost, next(numbers), 0, self._take_visible_steps(here, resolved, free, attempts)))
@@ -118,7 +135,7 @@ class InputSteps:
                 yield here.run
                 if not trailing:
                     continue
-            if row < self._max_silent:
+            if row < self._max_silent * (1 + self._count_independent_sent(here, resolved)):
                 heappush(
                     todo, (cost + _SILENT_COST, next(numbers), row + 1, self._take_silent_steps(here, resolved, free))
                 )
@@ -153,6 +170,37 @@ class InputSteps:
         for before in self.steps.runs_with_losses(here.run, resolved.node, actions, resolved.received):
             for run in self._messages.runs_after_ignoring(before, resolved):
                 yield _Progress(run, here.unsent, False)
+
+    def _send_independent(
+        self, here: _Progress, resolved: ResolvedEvent, free: Sequence[Candidate]
+    ) -> Iterator[_Progress]:
+        """Yield the progress after sending one independent message. If there is one, no other step need be tried.
+
+        Each run that finishes the input has a step that only sends this message. Leave that step out, and send the
+        message now. No other step sees a difference, and the id has the same future (see `_interchangeable_groups`).
+        So the search does not visit each subset of such messages. Two rows of silent steps can become one in this way,
+        so each independent message that is sent allows a longer row.
+        """
+        patterns = [(resolved.sent or ())[send[0]][1] for send in here.unsent]
+        for i, send in enumerate(here.unsent):
+            if not self._is_independent(resolved, send[0]):
+                continue
+            kind, sends = patterns[i].kind, self._matcher.sends
+            if here.needs_core and any(kind in sends[each.action] for each in resolved.core or ()):
+                continue
+            alone, rest = here._replace(unsent=(send,)), (*here.unsent[:i], *here.unsent[i + 1 :])
+            for candidate in free if self._keeps_queue_order({i}, patterns) else ():
+                for after in self._take_action(alone, resolved, candidate, False, []):
+                    yield after._replace(unsent=rest)
+
+    def _is_independent(self, resolved: ResolvedEvent, position: int) -> bool:
+        name, pattern = (resolved.sent or ())[position]
+        is_whole = pattern.full is not None and pattern.copy_for is None
+        return pattern.kind in self._independent and is_whole and not self._id_matters(resolved, name, pattern)
+
+    def _count_independent_sent(self, here: _Progress, resolved: ResolvedEvent) -> int:
+        sent = set(range(len(resolved.sent or ()))).difference(*here.unsent)
+        return sum(self._is_independent(resolved, position) for position in sent)
 
     def _take_silent_steps(
         self, here: _Progress, resolved: ResolvedEvent, free: Sequence[Candidate]
@@ -263,10 +311,11 @@ class InputSteps:
         if pattern.full is None or name in survey.repeated or name == resolved.received or kind in self._removable:
             return True
         assert resolved.node is not None
-        return (
-            kind in self._matcher.transit_kinds
-            and self._messages.is_for(resolved.node, kind, pattern.full)
-            and any(self.steps.driver.spec.actions[each.action].message == kind for each in resolved.core or ())
+        core = (self.steps.driver.spec.actions[each.action] for each in resolved.core or ())
+        return kind in self._matcher.transit_kinds and any(
+            action.kind not in ("action", "timeout", "on")  # a fault can break a link
+            or (action.message == kind and self._messages.is_for(resolved.node, kind, pattern.full))
+            for action in core
         )
 
     def _keeps_queue_order(self, chosen: Collection[int], patterns: Sequence[MessagePattern]) -> bool:

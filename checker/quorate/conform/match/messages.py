@@ -5,6 +5,7 @@ If the network duplicates messages, a message can be received many times. Otherw
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
+from functools import cached_property
 from itertools import islice
 from typing import Final, NamedTuple
 
@@ -419,15 +420,19 @@ class MessageMatcher:
                 found.setdefault(kind, []).append(message)
         return found
 
+    @cached_property
+    def inspected(self) -> frozenset[str]:
+        """The variables that some step reads, except to receive or send a message."""
+        spec, analysis = self.driver.spec, Analysis(self.driver.spec)
+        return frozenset(name for a in spec.actions for name in inspected_variables(spec, analysis, a, a.takes_message))
+
     def _removable_kinds(self) -> dict[str, int]:
         """The kinds of messages that can be removed after their last receipt, with their variables: no step reads them
         except to receive them, and every receipt gives the id."""
-        spec, analysis = self.driver.spec, Analysis(self.driver.spec)
-        read = {name for a in spec.actions for name in inspected_variables(spec, analysis, a, a.takes_message)}
         return {
             v.message: i
-            for i, v in enumerate(spec.variables)
-            if v.message is not None and v.message not in self.survey.unnamed and v.name not in read
+            for i, v in enumerate(self.driver.spec.variables)
+            if v.message is not None and v.message not in self.survey.unnamed and v.name not in self.inspected
         }
 
 

@@ -286,7 +286,7 @@ class _PieceSearch:
         if has_inputs:
             max_silent = hidden.max_steps if hidden.is_stated else MAX_SILENT
             unasked = [i for i, action in enumerate(spec.actions) if action.qualified not in job.renaming.requested]
-            inputs = InputSteps(self.steps, listed or unasked, max_silent, self._may_defer(commuting))
+            inputs = InputSteps(self.steps, listed or unasked, max_silent, hidden.is_stated, self._may_defer(commuting))
         tape = self._make_tape(events)
         self.search = BehaviourSearch(self.steps, tape, commuting, hidden, self._report_progress, inputs)
         self.unfoldable = {order for order in axes if 4 * slack[order] <= _MAX_SLACK}

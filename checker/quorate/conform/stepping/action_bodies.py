@@ -63,6 +63,27 @@ def always_sends(action: ir.ActionDecl) -> bool:
     return False
 
 
+def only_sends_one_message(spec: ir.Spec, action: ir.ActionDecl) -> bool:
+    """Whether each step of an action sends at most one message, and changes nothing else."""
+
+    def most_messages(expr: ir.Expr) -> int:
+        if isinstance(expr, ir.Construct) and isinstance(expr.type, ty.Message):
+            return 1
+        return sum(map(most_messages, traverse.children(expr))) * (2 if traverse.binders(expr) else 1)
+
+    assigned = [each for each in action.body if isinstance(each, ir.Assign)]
+    written = [spec.variables[i] for i in written_variables(spec, action)]
+    return (
+        action.origin is None
+        and not any(variable.kind == "queued" for variable in spec.variables)
+        and not any(isinstance(each, ir.Choice | ir.Invoke) for each in action.body)
+        and all(variable.holds_messages for variable in written)
+        and len(assigned) == len(written)
+        and len(sent_kinds(spec, action)) == 1
+        and all(most_messages(each.value) == 1 for each in assigned)
+    )
+
+
 type Positions = tuple[int, ...]
 """The way to a part of a message: the position of a field, and then those within its records and sequences."""
 
