@@ -2,6 +2,10 @@
 
 import pytest
 import quorate
+from quorate.infer.guesses import GuessFile
+from quorate.language.load import load_source
+from quorate.source import Source, SpecError
+from quorate.support.budget import UNLIMITED
 
 from tests.infer.test_repair_commands import LIGHTS, shell  # noqa: F401 (a fixture)
 from tests.prove.test_open_ranges import JOURNAL
@@ -44,6 +48,25 @@ def test_the_report_shows_the_run_and_another_file_of_guesses_is_not_cached(shel
         shell.path.with_name("guesses.txt").write_text(f"{claim}\n")
         assert shell("infer", "--guesses=guesses.txt") == 4
         assert "The guess Line1 is violated" in shell.out and f"{claim}        guesses.txt:1" in shell.out
+
+
+def test_a_guess_that_is_too_large_for_the_prover_spoils_no_other(tmp_path):
+    chain = "".join(f"define d{i}(x in Int) = d{i + 1}(x + x)\n" for i in reversed(range(16)))
+    file = Source("guesses", f"define d16(x in Int) = x >= 0\n{chain}d0(size(gone))\ngone subset asked\n")
+    guesses = GuessFile(load_source(Source("lights.spec", LIGHTS)).spec, file)
+    guesses.screen_guesses(0, UNLIMITED, lambda: None)
+    unused = guesses.found.unused
+    assert "expands" in unused[0].reason and unused[-1].place.line == 18 and len(guesses.names) == 1
+
+
+def test_only_the_first_guesses_about_a_spec_are_read():
+    guesses = GuessFile(load_source(Source("lights.spec", LIGHTS)).spec, Source("guesses", "red\n" * 3000))
+    assert len(guesses.names) == 500 and [each.place.line for each in guesses.found.unused] == [501]
+
+
+def test_a_huge_file_of_guesses_is_an_error(shell):  # noqa: F811
+    with pytest.raises(SpecError, match="over 200,000 characters"):
+        quorate.load(shell.path).infer(guesses=f"size(gone) in {set(range(300_000))}")
 
 
 def test_a_missing_file_of_guesses_is_an_error(shell):  # noqa: F811

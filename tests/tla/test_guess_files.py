@@ -2,6 +2,7 @@
 
 import pytest
 from quorate.source import Source
+from quorate.support.budget import Budget, Stopped
 from quorate.tla.proof_mapping.guesses import ModuleGuesses
 from quorate.tla.read.guess_file import read_units, split_conjuncts
 from quorate.tla.request import ForProof, Request
@@ -54,8 +55,11 @@ def test_only_conjuncts_at_the_top_are_guesses(text, expected):
     assert conjuncts(text) == expected
 
 
-def read(tmp_path, text):
-    return ModuleGuesses(Request(write_lease(tmp_path), purpose=ForProof()), Source("guesses", text))
+def read(tmp_path, text, seconds=None):
+    return ModuleGuesses(Request(write_lease(tmp_path), purpose=ForProof()), Source("guesses", text), Budget(seconds))
+
+
+DOUBLING = "".join(f"D{i}(x) == D{i + 1}(x) /\\ D{i + 1}(x + 1)\n" for i in range(24)) + "D24(x) == x >= 0\n"
 
 
 @pytest.mark.slow
@@ -74,6 +78,9 @@ def read(tmp_path, text):
         ("Down(n) == n = 0 \\/ Down(n - 1)", 1, "recursive"),
         ("Enter(n) == FALSE", 1, "already uses the name `Enter`"),
         ("H(n) == n\nH(n) == ~n", 2, "already defined in line 1"),
+        pytest.param(f"{DOUBLING}Bad == D0(epoch)", 26, "if its definitions are unfolded", id="doubling"),
+        pytest.param(f"Bad == epoch \\in {set(range(6000))}", 1, "over 5,000 terms", id="large set"),
+        pytest.param("Bad == " + "/\\ " * 400 + "free", 1, "nested", id="nested lists"),
     ],
 )
 def test_a_bad_guess_is_reported_with_its_place_and_spoils_no_other(tmp_path, text, line, reason):
@@ -81,6 +88,25 @@ def test_a_bad_guess_is_reported_with_its_place_and_spoils_no_other(tmp_path, te
     (unused,) = guesses.dropped.unused
     assert (unused.place.file, unused.place.line) == ("guesses", line) and reason in unused.reason
     assert [guess.name for guess in guesses.remaining] == ["Good"]
+
+
+@pytest.mark.slow
+def test_only_the_first_guesses_are_read(tmp_path, monkeypatch):
+    monkeypatch.setattr("quorate.tla.proof_mapping.guesses.MAX_GUESSES", 5)
+    guesses = read(tmp_path, "Many ==\n" + "".join(f"  /\\ epoch # {i}\n" for i in range(3000)))
+    (unused,) = guesses.dropped.unused
+    assert len(guesses.remaining) == 5 and unused.place.line == 7
+
+
+def test_many_comments_without_an_end_are_not_read_one_by_one():
+    first, *errors = sorted(read_units(Source("guesses", "A == free\n" + "(* a\n" * 3000)), key=lambda u: bool(u.error))
+    assert first.name == "A" and len(errors) == 20 and "the rest is not read" in errors[-1].error
+
+
+@pytest.mark.slow
+def test_the_time_limit_ends_the_reading(tmp_path):
+    with pytest.raises(Stopped):
+        read(tmp_path, "Good == epoch >= 0", seconds=0)
 
 
 @pytest.mark.slow

@@ -12,6 +12,7 @@ from textwrap import dedent, indent
 from quorate.infer.text.formulas import INDENT
 from quorate.infer.text.patch import make_patch
 from quorate.language import ir
+from quorate.language.analyses.expanded_size import require_expandable
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.load import reload, reload_with_warnings
 from quorate.language.traverse import rewrite_bottom_up
@@ -21,7 +22,7 @@ from quorate.source import Source, SpecError
 from quorate.support.budget import Budget
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause, Place, PropertyResult
-from quorate.verdict.repair import Guesses, UnusedGuess
+from quorate.verdict.repair import MAX_GUESSES, TOO_MANY_GUESSES, Guesses, UnusedGuess
 
 _HEADER = re.compile(r"(?:explicit\s+)?(?:lemma|invariant)\s+(\w+)\s*:?(.*)")
 _CALL = re.compile(r"(\w+)\s*\(")  # a definition with such a name could hide a built-in one, and change the steps
@@ -52,7 +53,10 @@ class GuessFile:
 
     def __init__(self, spec: ir.Spec, file: Source) -> None:
         self.spec, self.file, self.found = spec, file, Guesses()
-        self.entries = _assign_unique_names([*_parse_entries(file)], spec)
+        entries = [*_parse_entries(file)]
+        self.entries = _assign_unique_names(entries[:MAX_GUESSES], spec)
+        if len(entries) > MAX_GUESSES:
+            self._drop(entries[MAX_GUESSES], TOO_MANY_GUESSES)
 
     def screen_guesses(self, seed: int, budget: Budget, tick: Callable[[], None]) -> ir.Spec:
         """The spec with a lemma for each guess that can be read and proved about, and that no short search refutes."""
@@ -99,7 +103,10 @@ class GuessFile:
         return whole, tuple(rewrite_bottom_up(clause, unfolded) for clause in lemma_clauses(whole, self.names))
 
     def _load_with_entries(self, entries: Sequence[_Entry]) -> ir.Spec:
-        return reload(self.spec, "declared", "\n".join([self.spec.source.text, *(each.text for each in entries), ""]))
+        """Raises SpecError, also if the result is too large for the prover."""
+        spec = reload(self.spec, "declared", "\n".join([self.spec.source.text, *(each.text for each in entries), ""]))
+        require_expandable(spec)
+        return spec
 
     def _drop_unreadable(self, tick: Callable[[], None]) -> ir.Spec:
         """Leave out each entry with an error. A definition can only use earlier ones."""

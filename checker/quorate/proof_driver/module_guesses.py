@@ -41,7 +41,7 @@ def infer_with_guesses(
     assert search.guesses is not None
     budget = Budget(search.seconds, options.total.memory)
     with observer.stage("guessing", budget):
-        guesses = ModuleGuesses(module.request, search.guesses)
+        guesses = ModuleGuesses(module.request, search.guesses, budget)
     session = _Session(module, translate, guesses, options, observer)
     try:
         repair = session.run(replace(search, guesses=None), budget)

@@ -4,11 +4,11 @@ from collections.abc import Sequence
 from contextlib import AbstractContextManager, nullcontext
 from typing import TYPE_CHECKING, Literal, Protocol
 
-from quorate.source import Diagnostic, Source
+from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.budget import Budget
 from quorate.support.frozen import frozen
 from quorate.verdict import ObligationResult, Verdict
-from quorate.verdict.repair import ProofRepair
+from quorate.verdict.repair import MAX_GUESS_CHARACTERS, ProofRepair
 
 if TYPE_CHECKING:
     from quorate.infer.results import RepairProgress
@@ -46,6 +46,11 @@ class InferOptions:
     """Whether a hunt for a violation takes turns with the search."""
     guesses: Source | None = None
     """A file with lemmas that may be false or useless."""
+
+    def __post_init__(self) -> None:
+        if self.guesses is not None and len(self.guesses.text) > MAX_GUESS_CHARACTERS:
+            message = f"`{self.guesses.name}` has over {MAX_GUESS_CHARACTERS:,} characters, too many for guesses"
+            raise SpecError([Diagnostic("Q0704", message, hint="keep only the most promising guesses")])
 
 
 class Observer:

@@ -28,6 +28,10 @@ class TextChange:
     text: str
 
 
+MAX_GUESSES, MAX_GUESS_CHARACTERS = 500, 200_000  # in one file
+TOO_MANY_GUESSES = f"only the first {MAX_GUESSES} guesses are read; remove the least promising ones"
+
+
 @frozen
 class UnusedGuess:
     """A guess that the search cannot use, and why."""

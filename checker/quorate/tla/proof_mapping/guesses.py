@@ -10,6 +10,7 @@ from textwrap import indent
 
 from quorate.interpret.spans import span_place
 from quorate.source import Diagnostic, Source, SpecError
+from quorate.support.budget import UNLIMITED, Budget
 from quorate.support.frozen import frozen_by_identity
 from quorate.tla.errors import PerhapsUndefined, Refusal, Undefined
 from quorate.tla.loading import LoadedModule, allow_deep_calls
@@ -17,12 +18,13 @@ from quorate.tla.read.configuration import Word
 from quorate.tla.read.guess_file import Excerpt, Unit, read_units, split_conjuncts
 from quorate.tla.read.lexical import separate_comments
 from quorate.tla.request import AddedDefinition, Request
-from quorate.tla.resolve.expressions import Definition, Level
+from quorate.tla.resolve.expressions import Definition, Expr, Level
 from quorate.tla.values.forms import State, Value
 from quorate.verdict import Place, PropertyResult
-from quorate.verdict.repair import Guesses, NewLemma, UnusedGuess
+from quorate.verdict.repair import MAX_GUESSES, TOO_MANY_GUESSES, Guesses, NewLemma, UnusedGuess
 
 _MAX_WORK = 20_000  # of the reference evaluator for one value
+_MAX_SIZE = 5_000  # operators and operands of one guess, with each call of a definition unfolded
 _CANNOT_DECLARE = ("ASSUME", "ASSUMPTION", "AXIOM", "CONSTANT", "VARIABLE", "INSTANCE")
 
 
@@ -41,10 +43,14 @@ class Guess:
 
 
 class ModuleGuesses:
-    """The guesses of a file. `remaining` has those that are not dropped, and `dropped` the reasons for the others."""
+    """The guesses of a file. `remaining` has those that are not dropped, and `dropped` the reasons for the others.
 
-    def __init__(self, request: Request, source: Source) -> None:
-        self._request, self._file_name = request, source.name
+    Reading them raises Stopped at the end of the `budget`.
+    """
+
+    def __init__(self, request: Request, source: Source, budget: Budget = UNLIMITED) -> None:
+        self._request, self._file_name, self._budget = request, source.name, budget
+        self._sizes: dict[Definition, int] = {}
         self._module = LoadedModule(request, is_reloaded=True)
         self._module_names = {*self._module.model.order.words, *self._module.model.root.names}
         self._taken = self._module_names | set(re.findall(r"\w+", source.text))
@@ -73,6 +79,7 @@ class ModuleGuesses:
             parts = [part for part in conjuncts[id(unit)] if unit.name not in self._copies] or [unit.body]
             helpers.update(name for part in parts if not unit.keyword for name in part.names - {part.code})
         for unit in self._units:
+            self._budget.check_time()
             if unit.error or (unit.keyword.startswith(_CANNOT_DECLARE) and not self._is_in_module(unit.whole)):
                 self._report(unit.whole, unit.error or f"a guess cannot add `{unit.keyword}`; put it into the module")
             elif unit.has_parameters and (first := self._named.get(unit.name)):
@@ -81,11 +88,16 @@ class ModuleGuesses:
                     self._report(unit.whole, why)
             parts = conjuncts[id(unit)]
             for number, part in enumerate(parts, 1):
+                if len(self.names) == MAX_GUESSES:
+                    self._report(part, TOO_MANY_GUESSES)
+                    return
+                self._budget.check_time()
                 guess = self._name_guess(unit, part, number if parts[1:] else 0)
                 if guess and guess.name not in self.names:
                     self._add_guess(replace(guess, is_quiet=unit.name in helpers))
 
     def _conjuncts_of(self, unit: Unit) -> list[Excerpt]:
+        self._budget.check_time()
         if unit.error or unit.keyword or unit.has_parameters:
             return []
         return [unit.whole.slice(0, len(unit.name))] if unit.name in self._copies else [*split_conjuncts(unit.body)]
@@ -127,12 +139,25 @@ class ModuleGuesses:
         try:
             if definition := self._formula_definition(guess):
                 self._module.add_definition(definition)
-            if self._module.model.formula_named(Word(guess.name, guess.formula.span)).level > Level.STATE:
+            formula = self._module.model.formula_named(Word(guess.name, guess.formula.span))
+            if self._unfolded_size(formula.expr) > _MAX_SIZE:
+                self.drop(guess, f"it has over {_MAX_SIZE:,} terms if its definitions are unfolded; simplify it")
+            elif formula.level > Level.STATE:
                 self.drop(guess, "it is not about one state, because it has a prime or a temporal operator")
             elif not isinstance(value := self._initial_value(guess), bool):
                 self.drop(guess, f"it is not a formula, because its value is {self._module.model.order.text(value)}")
         except SpecError as error:
             self.drop_with_error(guess, error.diagnostics[0])
+
+    def _unfolded_size(self, expr: Expr) -> int:
+        """Count the terms of an expression, and those of a definition once for each call. A recursion counts once."""
+        size = 1 + sum([self._unfolded_size(each) for each in expr.args])
+        if isinstance(called := expr.data, Definition) and called.span is not None and not called.setting:
+            if called not in self._sizes:
+                self._sizes[called] = 0
+                self._sizes[called] = self._unfolded_size(called.body)
+            size += self._sizes[called]
+        return size
 
     def _initial_value(self, guess: Guess) -> Value:
         """Return the value in an initial state, or TRUE if that is unknown. Raises Undefined, as for a wrong type."""

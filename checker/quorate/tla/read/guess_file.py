@@ -19,6 +19,9 @@ from quorate.tla.read.lexical import STRING, Places, Text, separate_comments
 from quorate.tla.read.nesting import check_nesting
 from quorate.tla.read.parsing import parse_code
 
+_MAX_SPLIT_DEPTH = 20  # a conjunction that is nested deeper is one guess
+_MAX_OPEN_COMMENTS = 20
+
 _FENCE = re.compile(r"\s*(?:```+|~~~+)\s*([\w+]*)[^`]*")
 _OTHER_LANGUAGES = frozenset({"sh", "bash", "shell", "console", "cfg", "json", "python"})
 _MODULE_HEADER, _MODULE_END = re.compile(r"\s*-{4,}\s*MODULE\b"), re.compile(r"\s*={4,}")
@@ -121,7 +124,10 @@ def _split_blocks(lines: tuple[str, ...] | list[str]) -> Iterator[tuple[int, int
 
 
 def _remove_comments(source: Source) -> tuple[Text, list[Unit]]:
-    """Return the code, and a unit for each comment that does not end. Such a comment ends with its line."""
+    """Return the code, and a unit for each comment that does not end. Such a comment ends with its line.
+
+    The last one that is allowed takes the rest of the text with it.
+    """
     errors = list[Unit]()
     while True:
         try:
@@ -130,8 +136,11 @@ def _remove_comments(source: Source) -> tuple[Text, list[Unit]]:
             assert error.span is not None
             start = Places(source).offset(error.span.line, error.span.column)
             opening = Excerpt(Text(source, source.text, ()), start, start + 2)
-            errors.append(Unit(opening, opening, error=f"{error.message}; {error.hint}"))
-            source = Source(source.name, f"{source.text[:start]}\\*{source.text[start + 2 :]}")
+            why, rest = f"{error.message}; {error.hint}", source.text[start + 2 :]
+            if len(errors) + 1 == _MAX_OPEN_COMMENTS:
+                why, rest = f"{_MAX_OPEN_COMMENTS} comments do not end, so the rest is not read; {error.hint}", ""
+            errors.append(Unit(opening, opening, error=why))
+            source = Source(source.name, f"{source.text[:start]}\\*{rest}")
 
 
 def _split_units(text: Text) -> Iterator[Unit]:
@@ -181,11 +190,15 @@ def _classify(whole: Excerpt) -> Unit:
     return Unit(whole, whole)
 
 
-def split_conjuncts(formula: Excerpt) -> Iterator[Excerpt]:
+def split_conjuncts(formula: Excerpt, depth: int = 0) -> Iterator[Excerpt]:
     """Yield the conjuncts of a formula. The items of a list are found even if some have a syntax error."""
+    if depth == _MAX_SPLIT_DEPTH:
+        yield formula
+        return
     for item in _split_list(formula):
         parts = [*_split_infix(item)]
-        yield from parts if parts == [item] == [formula] else (x for part in parts for x in split_conjuncts(part))
+        inner = (each for part in parts for each in split_conjuncts(part, depth + 1))
+        yield from parts if parts == [item] == [formula] else inner
 
 
 def _split_list(formula: Excerpt) -> list[Excerpt]:
