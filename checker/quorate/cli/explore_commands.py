@@ -284,7 +284,7 @@ class Commands:
             raise command_error("a module of TLA+ has no scenarios", "`save FILE` saves the run")
         if not re.fullmatch(r"[A-Za-z]\w*", name, re.ASCII):
             raise command_error(f"`{name}` is not a name", "write, for example, `scenario LateVote`")
-        lines = [event_text(step, is_complete=True) for step in trace.steps]
+        lines = [event_text(step, "scenario") for step in trace.steps]
         if self._refused is not None and self._refused[0] == trace:
             lines.append(f"blocked {self._refused[1]}")
         source = read_source(self.setup.path)

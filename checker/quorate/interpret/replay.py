@@ -13,6 +13,7 @@ from quorate.interpret.display import to_value
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.interpret.operations.bags_and_queues import remove_one_copy
+from quorate.interpret.process_events import ProcessEvents, describe_thread_variables
 from quorate.interpret.spans import span_place
 from quorate.language import ir
 from quorate.language import types as ty
@@ -106,11 +107,13 @@ class TraceWriter:
     """Converts states and steps of one valuation to the form that reports use. Counters and observers are left out."""
 
     def __init__(self, interpreter: Interpreter, state: State) -> None:
-        self.spec = interpreter.spec
+        self._interpreter, self.spec = interpreter, interpreter.spec
         self.domains: Domains = interpreter.domains(state)
         self.shown = [(i, v) for i, v in enumerate(self.spec.variables) if v.kind not in ("limit", "observer")]
+        threads = describe_thread_variables(self.spec)
         self.variables = tuple(
-            Variable(v.name, v.role, v.is_network_state, v.kind == "ghost", v.initial is None) for _, v in self.shown
+            Variable(v.name, v.role, v.is_network_state, v.kind == "ghost", v.initial is None, threads.get(v.name))
+            for _, v in self.shown
         )
 
     def show_state(self, state: State) -> tuple[ShownValue, ...]:
@@ -154,7 +157,7 @@ class TraceWriter:
             binder, value = rest.pop(at)
             assert isinstance(binder.type, ty.Message)
             received = self.show_message(binder.type.name, value)
-        return Step(
+        step = Step(
             action.qualified,
             action.kind,
             tuple((binder.name, to_value(self.domains, binder.type, value)) for binder, value in rest),
@@ -163,6 +166,7 @@ class TraceWriter:
             tuple(self.show_message(kind, m) for kind, m in self.messages_sent_by(before, taken)),
             span_place(action.span),
         )
+        return ProcessEvents(self._interpreter, before).describe(taken, step) if self.spec.processes else step
 
     # --- messages -----------------------------------------------------------------------------------
 

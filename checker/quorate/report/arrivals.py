@@ -15,7 +15,7 @@ so its messages neither overtake nor are overtaken.
 
 from bisect import bisect_left, bisect_right
 from collections import Counter, defaultdict
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 
 from quorate.report.stored_names import role_of
 from quorate.source import printable
@@ -30,17 +30,35 @@ def arrival_marks(trace: Trace) -> dict[int, str]:
     past = _MessageHistory(trace)
     alike: dict[tuple[str, str], list[tuple[int, str]]] = defaultdict(list)
     for n, step in enumerate(trace.steps, start=1):
-        if step.received is not None and (node := _node_of_step(step)) is not None and step.kind != "lose":
+        is_arrival = step.kind != "lose" and not (step.process and step.process.kind == "late")
+        if step.received is not None and (node := _node_of_step(step)) is not None and is_arrival:
             if again := past.again(step.received, node):
                 alike["again", step.received.name].append((n, again))
             elif late := past.late_note(step.received, node):
                 alike["late", step.received.name].append((n, late))
         past.record_step(n)
-    return {
+    return dict(_late_request_marks(trace)) | {
         n: printable(f"{kind}: {text}")
         for (kind, _), found in alike.items()
         for n, text in (found[0], *found[1 - MAX_MARKS :])
     }
+
+
+def _late_request_marks(trace: Trace) -> Iterator[tuple[int, str]]:
+    """Yield who gave up on each late request, and when. Of equal requests, the oldest one leaves the network first."""
+    waiting: dict[RecordValue | None, list[str]] = defaultdict(list)
+    for variable, value in zip(trace.variables, trace.states[0], strict=True):
+        for message, copies in _count_copies([value] * variable.network).items():
+            waiting[message] = [""] * copies
+    for n, step in enumerate(trace.steps, start=1):
+        if (event := step.process) is None:
+            continue
+        if event.kind in ("late", "lost") and waiting[step.received] and (mark := waiting[step.received].pop(0)):
+            yield n, printable(mark)
+        for late in event.late:
+            has_timed_out = late.thread == event.thread
+            cause = "" if has_timed_out else f", when {step.node} {'stopped' if step.kind == 'stop' else 'crashed'}"
+            waiting[late.message].append(f"{late.thread.name} gave up in step {n}{cause}")
 
 
 class _MessageHistory:

@@ -352,7 +352,8 @@ def _file_warnings(file: str, verdicts: list[Verdict], needed: set[Place]) -> It
 def _taken_actions(verdict: Verdict) -> Iterator[str]:
     """The actions that a search has counted, and those of its runs, which another engine may have found."""
     yield from (action.name for action in verdict.census.actions if action.taken)
-    yield from (step.action for p in verdict.properties if p.trace is not None for step in p.trace.steps)
+    steps = (step for p in verdict.properties if p.trace is not None for step in p.trace.steps)
+    yield from (step.process.name if step.process else step.action for step in steps)
 
 
 def _intersect_all[T](sets: list[set[T]]) -> set[T]:

@@ -17,6 +17,8 @@ _DENIALS = {
 
 def role_of(step: Step) -> str:
     """The role of a step that a node takes: `Acceptor` in `Acceptor.on Prepare`."""
+    if step.process is not None and step.process.thread is not None:
+        return step.process.thread.role
     return step.action.partition(".")[0]
 
 

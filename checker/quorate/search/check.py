@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 from quorate.interpret.evaluation_errors import guard_recursion
 from quorate.interpret.ghost_start import check_ghost_start
 from quorate.interpret.interpreter import State
+from quorate.interpret.process_events import LATE_REQUESTS, counted_name
 from quorate.interpret.replay import NotARun, trace_from_states
 from quorate.interpret.slicing.results import add_key_steps
 from quorate.interpret.spans import span_place, span_text
@@ -356,9 +357,19 @@ def _unconfirmed_reason(problem: Problem, subjects: frozenset[int]) -> str:
     return f"the run for {', '.join(names)} does not fit the declared network and limits (try `--engine plain`)"
 
 
+def _action_counts(spec: ir.Spec, answer: Answer) -> tuple[ActionCount, ...]:
+    """Return the counts of the actions. Those of a process are added up under the names of its lines."""
+    counts: dict[str | int, ActionCount] = {}
+    for number, (action, taken, new) in enumerate(zip(spec.actions, answer.taken, answer.discovered, strict=True)):
+        name = counted_name(spec, action)
+        key = name if spec.processes else number
+        old = counts.get(key, ActionCount(name, 0, 0, span_place(action.span)))
+        counts[key] = replace(old, taken=old.taken + taken, discovered=old.discovered + new)
+    # No line of the spec is dead if no request is ever late.
+    return tuple(each for each in counts.values() if each.taken or each.name != LATE_REQUESTS)
+
+
 def _search_statistics(problem: Problem, answer: Answer, exhaustive: bool) -> Census:
-    actions = problem.interpreter.spec.actions
-    counts = zip(actions, answer.taken, answer.discovered, strict=True)
     subjects = {finding.subject for finding in answer.found}
     bounds = Counter(answer.bounds)
     bounds.update(constraints_that_exclude_starts(problem) if answer.end is End.COMPLETE else ())
@@ -367,9 +378,7 @@ def _search_statistics(problem: Problem, answer: Answer, exhaustive: bool) -> Ce
         transitions=answer.transitions,
         depth=answer.depth,
         frontier=answer.frontier,
-        actions=tuple(
-            ActionCount(a.qualified, taken, discovered, span_place(a.span)) for a, taken, discovered in counts
-        ),
+        actions=_action_counts(problem.interpreter.spec, answer),
         bounds=tuple(sorted((str(bound), states) for bound, states in bounds.items())),
         vacuous=tuple(
             Clause(span_text(goal.span), (), span_place(goal.span))

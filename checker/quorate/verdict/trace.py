@@ -6,6 +6,7 @@ from typing import Literal
 
 from quorate.source import is_option
 from quorate.support.frozen import frozen
+from quorate.verdict.threads import ProcessEvent, ThreadData
 from quorate.verdict.values import (
     RecordValue,
     ShownValue,
@@ -48,6 +49,7 @@ class Step:
     """One step of a run: the action and its arguments, the node, and the messages received and sent.
 
     The action of a module has a `body`, and may have the parts of the state that it `reads`. Neither is stored.
+    A step that a `process` has caused has a generated action, so reports describe it by this field instead.
     """
 
     action: str
@@ -59,6 +61,7 @@ class Step:
     place: Place | None = None
     body: ActionBody | None = field(default=None, compare=False, repr=False)
     reads: tuple[ReadPart, ...] = field(default=(), compare=False, repr=False)
+    process: ProcessEvent | None = None
 
 
 @frozen
@@ -66,6 +69,7 @@ class Variable:
     """The name of a state variable, and its role if it is a field of nodes.
 
     With `arbitrary`, the spec declares the initial value as `any`, so a trace must show it.
+    A variable of a process says what it holds for each `thread`.
     """
 
     name: str
@@ -73,6 +77,7 @@ class Variable:
     network: bool = False
     ghost: bool = False
     arbitrary: bool = False
+    thread: ThreadData | None = None
 
     @property
     def full_name(self) -> str:

@@ -17,11 +17,14 @@ from quorate.report.text import conform, exploration, proof, repair
 from quorate.report.text.look import describe_trials
 from quorate.report.text.state_changes import brief_text as value_text
 from quorate.report.text.summary import result_answer
+from quorate.report.text.threads import position_variables
 from quorate.report.text.trace import (
     DEFAULT_VIEW,
     continuation_text,
     event_text,
     sent_message_texts,
+    shown_variables,
+    thread_texts,
     variable_change_texts,
 )
 from quorate.report.text.verdicts import status_cell
@@ -240,7 +243,8 @@ def _shared_run_json(run: SharedRun, trace: Trace) -> JsonObject:
     found = {"kind": kind, "reached" if kind == "witness" else "failed": reasons, **_trace_json(trace, clauses)}
     if not any(clause.witnesses or clause.because for clause in clauses):
         state = zip(trace.variables, trace.states[-1], strict=True)
-        found["last_state"] = {v.full_name: value_text(value) for v, value in state if DEFAULT_VIEW.shows(v)}
+        values = {v.full_name: value_text(value) for v, value in state if DEFAULT_VIEW.shows(v) and not v.thread}
+        found["last_state"] = values | thread_texts(trace, len(trace.steps), position_variables(trace))
     return found
 
 
@@ -291,13 +295,13 @@ def _failure_json(o: ObligationResult, failure: InductionFailure) -> JsonObject:
 def _trace_json(trace: Trace, clauses: tuple[Clause, ...] = ()) -> JsonObject:
     """The steps of a run, with the variables that the text report shows for these clauses."""
     mentioned, marked = " ".join(exploration.clause_texts(clauses)), arrival_marks(trace)
-    shown = [i for i, v in enumerate(trace.variables) if DEFAULT_VIEW.shows(v, mentioned)]
+    shown = shown_variables(trace, DEFAULT_VIEW, mentioned)
     chosen = [(v.full_name, trace.states[0][i]) for i in shown if (v := trace.variables[i]).arbitrary]
     start = [f"{name} = {value_text(value)}" for name, value in (*trace.constants, *chosen)]
     steps = [
         _nonempty_members(
             step=n,
-            event=event_text(step),
+            event=event_text(step, arrow=_ARROW),
             changes=[text for i in shown for text in variable_change_texts(trace, n, i, _ARROW)],
             messages=[text for _, text in sent_message_texts(step)],
             mark=marked.get(n),

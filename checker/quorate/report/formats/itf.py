@@ -16,7 +16,7 @@ from dataclasses import replace
 from hashlib import blake2b
 from typing import Any, assert_never
 
-from quorate.report.formats.json import JsonObject
+from quorate.report.formats.json import JsonObject, encode
 from quorate.report.formats.step_names import stored_event
 from quorate.report.formats.tla_notation import model_values
 from quorate.report.results import Report, Result
@@ -138,6 +138,7 @@ def _document_meta(shown: ExportedTrace, report: Report) -> JsonObject:
         "variables": {
             v.full_name: {"role": v.role, "network": v.network, "ghost": v.ghost}
             | ({"arbitrary": True} if v.arbitrary else {})
+            | ({"thread": encode(v.thread)} if v.thread else {})
             for v in shown.trace.variables
         },
         "renamed": _renamed_fields(shown.trace),
@@ -184,6 +185,8 @@ def _state_meta(n: int, step: Step | None) -> JsonObject:
         meta["received"] = value_to_itf(step.received)
     if step.sent:
         meta["sent"] = [value_to_itf(sent) for sent in step.sent]
+    if step.process is not None:
+        meta["process"] = encode(step.process)
     return meta if step.place is None else {**meta, "location": _location(step.place)}
 
 

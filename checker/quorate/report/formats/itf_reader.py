@@ -8,8 +8,9 @@ becomes that model value.
 from dataclasses import replace
 from typing import Any
 
-from quorate.report.formats.json import NotAVerdict, trace_from_json, trace_to_json
+from quorate.report.formats.json import NotAVerdict, decode, trace_from_json, trace_to_json
 from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, ShownValue, Step, Trace, Variable
+from quorate.verdict.threads import ProcessEvent, ThreadData
 from quorate.verdict.values import TlaFunction, TlaLiteral, TlaSequence
 
 _ENDS = {"sender": "from", "receiver": "to"}
@@ -67,7 +68,8 @@ class _Reader:
         arguments = tuple((name, self.value(value)) for name, value in meta["picks"].items())
         received = self.read_record(meta["received"]) if "received" in meta else None
         sent = tuple(map(self.read_record, meta.get("sent", ())))
-        return Step(meta["action"], meta["kind"], arguments, meta.get("node"), received, sent)
+        event = decode(ProcessEvent, meta["process"]) if "process" in meta else None
+        return Step(meta["action"], meta["kind"], arguments, meta.get("node"), received, sent, process=event)
 
     def read_record(self, data: Any) -> RecordValue:
         tag, fields = data["tag"], data["value"].items()
@@ -116,7 +118,8 @@ def _infer_renamed_fields(steps: list[Any]) -> dict[str, list[str]]:
 
 
 def _read_variable(name: str, meta: Any) -> Variable:
-    return Variable(name, meta["role"], meta["network"], meta["ghost"], meta.get("arbitrary", False))
+    thread = decode(ThreadData, meta["thread"]) if "thread" in meta else None
+    return Variable(name, meta["role"], meta["network"], meta["ghost"], meta.get("arbitrary", False), thread)
 
 
 def _restore_map_kinds(variable: Variable, values: list[ShownValue]) -> list[ShownValue]:

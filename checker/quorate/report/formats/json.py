@@ -162,12 +162,22 @@ def encode(data: Any) -> Any:
         case tuple():
             return [encode(item) for item in data]
         case _ if dataclasses.is_dataclass(data):
-            skipped = ("body", "reads") if isinstance(data, Step) else ()
+            skipped = _unstored_fields(data)
             members = {f.name: encode(getattr(data, f.name)) for f in dataclasses.fields(data) if f.name not in skipped}
             members |= {"not_covered": list(data.not_covered)} if isinstance(data, Verdict) else {}
             return {name: value for name, value in members.items() if value or name not in ("open_run", "not_covered")}
         case _:
             return data
+
+
+def _unstored_fields(data: object) -> tuple[str, ...]:
+    match data:
+        case Step(process=event):
+            return ("body", "reads") if event else ("body", "reads", "process")
+        case Variable(thread=None):
+            return ("thread",)
+        case _:
+            return ()
 
 
 # --- from JSON --------------------------------------------------------------------------------------

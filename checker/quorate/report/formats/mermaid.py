@@ -43,10 +43,15 @@ def sequence_diagram(trace: Trace) -> str:
 
 def _participants(steps: list[Step]) -> list[str]:
     """Nodes in the order of their names, after the environment if it takes part."""
-    ends = {name for step in steps if step.received is not None for name in _sender_and_receiver(step)}
+    ends = {name for step in steps if _is_arrival(step) for name in _sender_and_receiver(step)}
     nodes = {step.node for step in steps if step.node is not None} | (ends - {_ENVIRONMENT})
-    needs = _ENVIRONMENT in ends or any(step.node is None and step.received is None for step in steps)
+    needs = _ENVIRONMENT in ends or any(step.node is None and not _is_arrival(step) for step in steps)
     return [*([_ENVIRONMENT] if needs or not nodes else []), *sorted(nodes, key=_natural_sort_key)]
+
+
+def _is_arrival(step: Step) -> bool:
+    """Whether a step gets an arrow. A late request does not say who sent it."""
+    return step.received is not None and not (step.process and step.process.kind in ("late", "lost"))
 
 
 def _natural_sort_key(name: str) -> tuple[str, int]:
@@ -66,7 +71,7 @@ def _sender_and_receiver(step: Step) -> tuple[str, str]:
 
 
 def _step_lines(trace: Trace, n: int, step: Step, lanes: dict[str, str]) -> Iterator[str]:
-    if step.received is not None:
+    if step.received is not None and _is_arrival(step):
         sender, receiver = _sender_and_receiver(step)
         arrow = "-x" if step.kind == "lose" else "->>"
         text = message_text(step.received, sender, receiver)

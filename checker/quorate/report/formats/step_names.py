@@ -4,6 +4,7 @@ from dataclasses import replace
 
 from quorate.report.formats.tla_notation import map_values
 from quorate.report.text.state_changes import brief_text
+from quorate.report.text.threads import Detail
 from quorate.report.text.trace import event_text
 from quorate.verdict import MapValue, RecordValue, SeqValue, SetValue, ShownValue, Step, value_from_json, value_to_json
 from quorate.verdict.values import OrderedNode, TlaLiteral, stored_node
@@ -13,14 +14,14 @@ _MAX_KEYS = 8  # with the same value, that are listed one by one
 
 def stored_event(step: Step) -> str:
     """The name of a step in saved runs."""
-    return event_with_stored_maps(with_node_numbers(step))
+    return event_with_stored_maps(with_node_numbers(step), "stored")
 
 
-def event_with_stored_maps(step: Step) -> str:
+def event_with_stored_maps(step: Step, detail: Detail = "report") -> str:
     """The event of a step, with maps as `[a0, a1: none; a2: 3]`, `[all: none]` or `[9: 3; others: none]`."""
     arguments = tuple((name, _to_stored_notation(value)) for name, value in step.arguments)
     received = None if step.received is None else _record_in_stored_notation(step.received)
-    return event_text(replace(step, arguments=arguments, received=received))
+    return event_text(replace(step, arguments=arguments, received=received), detail)
 
 
 def with_node_numbers(step: Step) -> Step:

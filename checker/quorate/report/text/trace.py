@@ -6,6 +6,7 @@
 import re
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
 from itertools import groupby
 
 from quorate.report.arrivals import arrival_marks
@@ -13,6 +14,16 @@ from quorate.report.stored_names import interrupted_step, released_message, shor
 from quorate.report.text.outline import Part, select_rows
 from quorate.report.text.state_changes import SHORT_VALUE_LENGTH, brief_text, diff_values
 from quorate.report.text.style import Style, Tone, flow_items, printable, wrap
+from quorate.report.text.threads import (
+    Detail,
+    abandoned_text,
+    actor_text,
+    deed_text,
+    is_answered_at_once,
+    joined_deed_text,
+    thread_change_texts,
+    thread_states,
+)
 from quorate.report.text.watches import WatchLine, watch_lines
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
@@ -36,9 +47,16 @@ class View:
         return bool(names & self.hide or (self.only and not names & self.only))
 
     def shows(self, variable: Variable, mentioned: str = "") -> bool:
-        """Whether to show a variable. Networks and ghosts are shown on request, or if they are `mentioned`."""
+        """Whether to show a variable. Networks and ghosts are shown on request, or if they are `mentioned`.
+
+        So are the locals of threads. A complete state has them anyway, below their threads.
+        """
         if self.hides(variable):
             return False
+        if variable.thread is not None and variable.thread.kind == "local" and not self.only:
+            return re.search(rf"\.{re.escape(variable.thread.name)}\b", mentioned) is not None and (
+                variable.thread.process in mentioned
+            )
         if self.only or self.full or not (variable.network or variable.ghost):
             return True
         return variable.ghost and re.search(rf"\b{re.escape(variable.short_name)}\b", mentioned) is not None
@@ -49,7 +67,10 @@ DEFAULT_VIEW = View()
 
 @frozen
 class _Row:
-    """One step before layout: number or range, event, changes, messages sent, the state after it, and its mark."""
+    """One step before layout: number or range, event, changes, messages sent, the state after it, and its mark.
+
+    The step of a thread or a late request has an `actor`, which gets a column before the events.
+    """
 
     number: str
     event: str
@@ -60,10 +81,11 @@ class _Row:
     watched: tuple[WatchLine, ...] = ()
     is_key: bool = False
     is_summary: bool = False
+    actor: str = ""
 
     @property
     def has_effect(self) -> bool:
-        return bool(self.changed or self.sent or self.watched)
+        return bool(self.changed or self.sent or self.watched or self.actor)
 
 
 def render_trace(
@@ -71,15 +93,24 @@ def render_trace(
 ) -> str:
     """The trace with one event on each line and its effects beside it. Ghosts named in the text `mentioned` are
     shown. The `key_steps` have a mark."""
-    shown = tuple(i for i, v in enumerate(trace.variables) if view.shows(v, mentioned))
+    shown = shown_variables(trace, view, mentioned)
     parts = range(1, len(trace.states)) if view.full else select_rows(trace, key_steps, view.most_steps)
     rows = list(_rows(trace, parts, key_steps, shown, style, view))
-    lines = _layout(rows if view.full else list(_collapse_silent_steps(rows)), style)
+    if not view.full:
+        rows = list(_collapse_silent_steps(_join_replies(trace, rows, style.arrow)))
+    actors = max(len(row.actor) for row in rows)
+    lines = _layout([replace(x, event=f"{x.actor:{actors}}  {x.event}") if x.actor else x for x in rows], style)
     if key_steps:
         lines.insert(0, "  Steps (* marks the key steps):")
     if trace.goes_on:
         lines.append("  " + style.paint(continuation_text(trace), "strong"))
     return "\n".join(lines)
+
+
+def shown_variables(trace: Trace, view: View = DEFAULT_VIEW, mentioned: str = "") -> tuple[int, ...]:
+    """Return the numbers of the variables to show. A step moves its thread at its end, so positions come last."""
+    shown = [(i, variable.thread) for i, variable in enumerate(trace.variables) if view.shows(variable, mentioned)]
+    return tuple(i for i, data in sorted(shown, key=lambda each: bool(each[1] and each[1].kind == "position")))
 
 
 def continuation_text(trace: Trace) -> str:
@@ -113,16 +144,41 @@ def _rows(
         step = trace.steps[n - 1]
         at = (("at", f"{step.place.file}:{step.place.line}", False),) if full and step.place else ()
         state = (*at, *_whole_state(trace, n, shown)) if full else ()
+        actor = printable(actor_text(step.process)) if step.process and step.process.kind != "fault" else ""
         yield _Row(
             str(n),
-            event_text(step),
+            event_text(step, arrow=style.arrow).removeprefix(actor).lstrip(),
             tuple(_step_change_texts(trace, n, shown, style, view)),
             tuple(text for _, text in sent_message_texts(step)),
             state,
             marked.get(n, ""),
             tuple(line for line in watch_lines(trace, n) if full or line.changed),
             is_key=n in key_steps,
+            actor=actor,
         )
+
+
+def _join_replies(trace: Trace, rows: list[_Row], arrow: str) -> list[_Row]:
+    """Return the rows with one for each procedure and the reply that follows it, unless a loop begins between them."""
+    joined: list[_Row] = []
+    for row in rows:
+        n = int(row.number) if row.actor else 0
+        if n == trace.loop.start or not is_answered_at_once(trace, n - 1) or joined[-1].number != str(n - 1):
+            joined.append(row)
+            continue
+        first = joined.pop()
+        joined.append(
+            replace(
+                row,
+                number=f"{n - 1}, {n}",
+                event=printable(joined_deed_text(trace.steps[n - 2], trace.steps[n - 1], arrow)),
+                changed=first.changed + row.changed,
+                sent=first.sent + row.sent,
+                watched=first.watched + row.watched,
+                is_key=first.is_key or row.is_key,
+            )
+        )
+    return joined
 
 
 def _summary_row(trace: Trace, part: Fold | range, shown: tuple[int, ...], style: Style, view: View) -> _Row:
@@ -149,11 +205,16 @@ def fold_as_step(trace: Trace, fold: Fold) -> Trace:
     return Trace(trace.variables, ends, (Step("", "action", node=node),))
 
 
-def event_text(step: Step, *, is_complete: bool = False) -> str:
+def event_text(step: Step, detail: Detail = "report", *, arrow: str = "→") -> str:
     """The event of a step: `a0 on Prepare(ballot: 0)`, `propose(b: 0, v: v1)`, `n2 crashes and restarts`.
 
-    Only if it `is_complete`, a fault also lists the choices that are false.
+    Only for a scenario, a fault also lists the choices that are false.
     """
+    if (event := step.process) is not None and event.kind != "fault":
+        return printable(f"{actor_text(event, detail)} {deed_text(step, detail, arrow)}")
+    if event is not None and detail == "report":
+        return event_text(replace(step, arguments=event.choices, process=None)) + printable(abandoned_text(event))
+    is_complete = detail == "scenario"
     who = f"{step.node} " if step.node is not None else ""
     name = short_step_name(step)
     match step.kind:
@@ -223,7 +284,8 @@ def _choices_text(step: Step, *, with_false: bool = True) -> str:
 def sent_message_texts(step: Step) -> Iterator[tuple[str, str]]:
     """The messages sent, each with the name of its type and a text. Copies to several nodes are combined."""
     groups: dict[tuple[str, str], list[str]] = {}
-    for sent in step.sent:
+    late = [each.message for each in step.process.late] if step.process else []  # the event names them
+    for sent in (each for each in step.sent if each not in late):
         to = [show(v) for name, v in sent.fields if name == "to"]
         receiver = to[0] if to else None
         groups.setdefault((sent.name, message_text(sent, step.node, receiver)), []).extend(to)
@@ -233,7 +295,7 @@ def sent_message_texts(step: Step) -> Iterator[tuple[str, str]]:
 
 def effect_texts(trace: Trace, n: int, style: Style, view: View = DEFAULT_VIEW) -> list[str]:
     """The changes of step `n` (from 1) and the messages that it sent, as texts."""
-    shown = tuple(i for i, v in enumerate(trace.variables) if view.shows(v))
+    shown = shown_variables(trace, view)
     return [
         *_step_change_texts(trace, n, shown, style, view),
         *(text for _, text in sent_message_texts(trace.steps[n - 1])),
@@ -253,6 +315,9 @@ def variable_change_texts(trace: Trace, n: int, i: int, arrow: str = "→") -> I
     """The changes of variable `i` in step `n`, as texts (`votes: {} → {s0}`)."""
     variable, before, after = trace.variables[i], trace.states[n - 1][i], trace.states[n][i]
     if before == after:
+        return
+    if variable.thread is not None:
+        yield from map(printable, thread_change_texts(trace, n, i, arrow))
         return
     if variable.role is None or not (isinstance(before, MapValue) and isinstance(after, MapValue)):
         found = [(f"{variable.full_name}{c.path}", c.text) for c in diff_values(before, after, arrow)]
@@ -292,15 +357,29 @@ def _field_changes(
 
 
 def _whole_state(trace: Trace, n: int, shown: tuple[int, ...]) -> tuple[tuple[str, str, bool], ...]:
-    """Each variable with its value, and whether the last step changed it."""
-    return tuple(
+    """Each variable with its value, and whether the last step changed it. The threads come last."""
+    of_threads = {i: data for i in shown if (data := trace.variables[i].thread) is not None}
+    positions = [i for i, data in of_threads.items() if data.kind == "position"]
+    now, before = (thread_texts(trace, state, positions) for state in (n, max(n - 1, 0)))
+    variables = (
         (
             trace.variables[i].full_name,
             printable(brief_text(_without_single_node(trace.variables[i], trace.states[n][i]))),
             n > 0 and trace.states[n][i] != trace.states[n - 1][i],
         )
         for i in shown
+        if i not in of_threads or not positions
     )
+    return *variables, *((name, text, before.get(name) != text) for name, text in now.items())
+
+
+def thread_texts(trace: Trace, n: int, positions: Sequence[int]) -> dict[str, str]:
+    """Return the place of each thread in state `n`, and its values there, by their names."""
+    texts = {}
+    for thread in (each for i in positions for each in thread_states(trace, n, i)):
+        texts[thread.name] = thread.place_text
+        texts |= {name: brief_text(value) for name, value in thread.values.items()}
+    return {printable(name): printable(text) for name, text in texts.items()}
 
 
 def _without_single_node(variable: Variable, value: ShownValue) -> ShownValue:
@@ -330,7 +409,7 @@ def _collapse_silent_steps(rows: list[_Row]) -> Iterator[_Row]:
 
 def state_lines(trace: Trace, n: int, style: Style, view: View = DEFAULT_VIEW, indent: int = 2) -> list[str]:
     """The complete state `n` of a trace, with one variable on each line."""
-    shown = tuple(i for i, v in enumerate(trace.variables) if view.shows(v))
+    shown = shown_variables(trace, view)
     return _layout_state(_whole_state(trace, n, shown), style, indent)
 
 

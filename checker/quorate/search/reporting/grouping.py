@@ -2,7 +2,7 @@
 
 No analysis decides which steps are independent. Two neighbours are exchanged only if the interpreter can take them in
 the other order, with the same choices and messages, into the same state. So the result is a run within the bounds and
-constraints. Each honest node keeps the order of its steps, and the last step of a short run stays.
+constraints. Each honest node or thread keeps the order of its steps, and the last step of a short run stays.
 
 A long run is also sorted by *rounds*, so that its terms or ballots rise. They are the elements of the order that most
 of its steps mention. The round of a step is the highest one in its messages and choices, or in those of its causes.
@@ -16,6 +16,7 @@ from itertools import combinations, pairwise
 from quorate.interpret.connecting import repeat_step
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import EnabledStep, Interpreter, State
+from quorate.interpret.process_events import process_of
 from quorate.interpret.replay import TraceWriter, consumed_message
 from quorate.interpret.runs import Run
 from quorate.language import types as ty
@@ -115,6 +116,8 @@ class _StepOrder:
             action = self._interpreter.spec.actions[taken.action]
             is_free = by_rounds and action.kind == "lie"  # a Byzantine node can send its messages in any order
             node = None if action.role is None or is_free else (action.role, taken.choices[0][1])
+            if (process := process_of(self._interpreter.spec, action)) is not None:
+                node = process.qualified, tuple(value for _, value in taken.choices[: len(process.parameters)])
             causes = (senders.get(consumed_message(action, taken)), latest.get(node))
             sent = tuple(self._writer.messages_sent_by(before, taken))
             yield _Event(number, before, taken, sent, tuple(cause for cause in causes if cause is not None))
