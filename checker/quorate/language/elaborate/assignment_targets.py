@@ -77,7 +77,7 @@ def _resolve_variable(ex: Expressions, word: s.Word, scope: Scope, after: bool) 
             return _thread_variable_target(word.span, bound.variable, bound.expr)
         note = ("it is bound here", bound.span)
         hint = "only state variables can be assigned; bind a new name with `let`"
-        if scope.role is not None and any(head.role == scope.role.name for head in ex.symbols.processes.values()):
+        if ex.symbols.has_processes(scope.role):
             hint += f", or begin a process with `volatile {word.text}: … = …`"
         ex.report.error("Q0408", f"`{word.text}` cannot be assigned to", word.span, hint, note)
     symbol = ex.symbols.resolve(word, scope.role)

@@ -402,6 +402,9 @@ class Symbols:
         assert self.network is not None and kind is not None
         return next((each for each in self.other_networks if kind in each.messages), self.network)
 
+    def has_processes(self, role: Role | None) -> bool:
+        return role is not None and any(head.role == role.name for head in self.processes.values())
+
     def sort_names(self) -> list[str]:
         """The declared names of the sorts."""
         return [n for n, known in self.names.items() if isinstance(known, TypeName) and known.type == t.Sort(n)]

@@ -331,7 +331,7 @@ class BodyElaborator:
             if procedure.item.result is not None:
                 procedure.result = elaborate_type(self.expressions, procedure.item.result)
             body = self._flow.elaborate_procedure(procedure, scope, kind)
-            in_thread = self.symbols.first_pauses.get(procedure.qualified) is not None
+            in_thread = self.symbols.has_processes(procedure.role)
             self.check_step_accesses(procedure.reads, procedure.role, in_thread=in_thread)
             procedure.guard, procedure.syncs = kind.progress.guard, kind.progress.sync is not None
             parameters = (*node, *parameters)
