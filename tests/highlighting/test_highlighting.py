@@ -27,6 +27,15 @@ AMBIGUOUS = {"any", "leads", "on"}
 @pytest.mark.costly(per_commit=13)
 @pytest.mark.parametrize("path", by_spec(SPECS))
 def test_keywords_are_those_of_the_parser(path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    assert misread_words(path, monkeypatch) <= AMBIGUOUS
+
+
+def test_the_words_of_processes_can_still_be_names(monkeypatch: pytest.MonkeyPatch) -> None:
+    # The parser takes `return (first)` for a call, until it is known that no procedure has this name.
+    assert misread_words(ROOT / "tests" / "lsp" / "threads.spec", monkeypatch) == {"return"}
+
+
+def misread_words(path: Path, monkeypatch: pytest.MonkeyPatch) -> set[str]:
     source = read_source(path)
     expected = parsed_words(source, monkeypatch)
     found = {}
@@ -35,8 +44,7 @@ def test_keywords_are_those_of_the_parser(path: Path, monkeypatch: pytest.Monkey
         column = position - source.text.rfind("\n", 0, position)
         if text.isidentifier() and text != "_" and kind not in ("value", "type"):
             found[line, column, text] = kind in ("declaration", "keyword", "operator")
-    different = {key[2] for key in found if expected[key] not in (None, found[key])}
-    assert different <= AMBIGUOUS
+    return {key[2] for key in found if expected[key] not in (None, found[key])}
 
 
 def parsed_words(source: Source, monkeypatch: pytest.MonkeyPatch) -> dict[tuple[int, int, str], bool | None]:
@@ -48,7 +56,9 @@ def parsed_words(source: Source, monkeypatch: pytest.MonkeyPatch) -> dict[tuple[
         leaf = original(*arguments)
         column = leaf.span.column
         for word in leaf.text.split("::"):
-            found[leaf.span.line, column, word] = None if leaf.type == "STEP_PART" else leaf.type != "NAME"
+            found[leaf.span.line, column, word] = (
+                None if leaf.type == "STEP_PART" else leaf.type not in ("NAME", "LABEL")
+            )
             column += len(f"{word}::")
         return leaf
 

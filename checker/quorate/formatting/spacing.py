@@ -37,7 +37,7 @@ def _blanks_before(line: Sequence[Lexeme], i: int) -> int:
         return 0
     if (here == "(" and before in _BEFORE_FORMULAS) or (here in ("(", "[") and (i, before) == (1, "view")):
         return int(line[i].span.column != line[i - 1].span.end_column)
-    if (i, before) == (1, "assert") and here in ("(", "["):  # a keyword or a name
+    if here in ("(", "[") and _may_precede_value(line, i - 1):
         return int(line[i].span.column != line[i - 1].span.end_column)
     if before == "-" and not _is_binary(line, i - 1):
         return 0
@@ -46,7 +46,13 @@ def _blanks_before(line: Sequence[Lexeme], i: int) -> int:
 
 def _is_binary(line: Sequence[Lexeme], i: int) -> bool:
     """Whether an arithmetic operator is between two operands, unlike the sign of `-1`."""
-    return i > 0 and _ends_operand(line, i - 1) and (i, line[0].text) != (1, "assert")
+    return i > 0 and _ends_operand(line, i - 1) and not _may_precede_value(line, i - 1)
+
+
+def _may_precede_value(line: Sequence[Lexeme], i: int) -> bool:
+    """Whether the word is `assert`, `return`, `wait until` or `on timeout`. The first two can be names too."""
+    pair = (line[i - 1].text if i else "", line[i].text)
+    return pair in (("", "assert"), ("", "return"), ("timeout", "return"), ("wait", "until"), ("on", "timeout"))
 
 
 def _ends_operand(line: Sequence[Lexeme], i: int) -> bool:

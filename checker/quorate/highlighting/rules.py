@@ -45,6 +45,7 @@ def rules() -> tuple[TokenRule, ...]:
     lines = frozenset().union(*starts.values(), word_set("assuming always eventually")) - operators
     inside = all_keywords() - operators - VALUES - TYPES - word_set("extend sum fold reach choose")
     last = word_set("any deadlock errors fair hunt lemmas proof step steps symmetry sync")
+    handlers = word_set("break continue crash retry return skip stop")
     return (
         TokenRule(r"(#.*)", ("comment",)),
         TokenRule(r"^( +)(proof)( +)(of)(?= +\w)", ("blank", "keyword", "blank", "keyword")),
@@ -63,7 +64,10 @@ def rules() -> tuple[TokenRule, ...]:
         ),
         TokenRule(rf"(?<=\w )({_alternation(last)})(?= *(?:#|$))", ("keyword",)),
         TokenRule(r"(?<=fair )(handlers)(?= *(?:#|$))", ("keyword",)),
-        TokenRule(r"(?<= without )(proof)(?=,)", ("keyword",)),
+        TokenRule(r"(?<= without )(proof(?=,)|faults(?= *(?:#|$)))", ("keyword",)),
+        TokenRule(r"(?<=\w: )(wait)(?= *(?:#|$))", ("keyword",)),
+        TokenRule(r"(?<=\S on )(timeout)(?!\w)", ("keyword",)),
+        TokenRule(rf"(?<= on timeout )({_alternation(handlers)})(?= *(?:#|$))", ("keyword",)),
         TokenRule(r"(?<=\S after )(sync)(?!\w)", ("keyword",)),
         TokenRule(r"(?<![\w.])(sum|fold|reach|choose)(?= +\w+(?: +in\b|,))", ("keyword",)),
         TokenRule(r"(?<=\.)(on)(?= +(?:[A-Z]|\w+::))", ("keyword",)),

@@ -8,7 +8,7 @@ from quorate.language.syntax import tree as s
 from quorate.language.types import Type
 from quorate.source import Span
 
-type Namespace = Literal["name", "step", "property", "instance", "spec", "local", "element"]
+type Namespace = Literal["name", "step", "property", "instance", "spec", "local", "element", "label"]
 
 
 class Entity(NamedTuple):

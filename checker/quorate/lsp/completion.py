@@ -25,12 +25,13 @@ _OPERATORS = (
     BINARY | CONDITIONAL - {"if"} | word_set("not is where by for from to of each leads extends meets any except")
 )
 _OPERATORS |= word_set("requiring")
+_AFTER_TIMEOUT = ("break", "continue", "crash", "retry", "return", "skip", "stop")
 _AFTER = {"assuming slow": ("timeouts",), "network fair lossy by": ("kind",)}
 
 # Texts that can complete an unfinished line. A line break starts a block.
 _ENDINGS = (
     "", " := 0", ": true", " = any", " = 1", "\nskip", " then 0 else 0", " else 0", " leads to true", " from A",
-    ": skipped := 0", ": eventually true", " by {}", " from folded = 0: 0",
+    ": skipped := 0", ": eventually true", " by {}", " from folded = 0: 0", "()",
 )  # fmt: skip
 
 
@@ -49,10 +50,13 @@ def completions(workspace: Workspace, source: Source, line: int, column: int) ->
     if "#" in before or line > len(source.lines):
         return []
     part, role = _enclosing_part(source, line, before)
+    if part == "statement" and re.search(r"\bon +timeout +$", before):
+        starters = [Completion(word) for word in _AFTER_TIMEOUT]
+    elif part == "statement" and re.fullmatch(r" *(\w+: *)?let +\w+ *= *", before):
+        starters = [Completion("call")]
+    else:
+        starters = [Completion(word) for word in sorted(_starting_keywords(part, before.split()) if part else ())]
     first = before.strip() in ("", "replace", "extend") and part is not None
-    starters = (
-        [Completion(word) for word in sorted(_starting_keywords(part, before.split()))] if part is not None else []
-    )
     starters += map(Completion, _AFTER.get(" ".join(before.split()), ()))
     if first and part in ("item", "member"):
         return starters
@@ -78,7 +82,8 @@ def _enclosing_part(source: Source, line: int, before: str) -> tuple[str | None,
             heads.insert(0, found)
     part: str | None = "item"
     for head in heads:
-        part = block_start_rule(part, head[0]) if part is not None else None
+        if part is not None and not (part == "statement" and head[-2:] == ["on", "timeout"]):
+            part = block_start_rule(part, head[0])
     return part, heads[0][-1] if heads and heads[0][0] == "role" else ""
 
 

@@ -57,7 +57,7 @@ class Index:
         """The declarations and members of all files. A replacement comes after the declaration that it replaces."""
         files = (*(each.qualified for each in self.components), *reversed(self.files))
         declared = (entry for file in files for entry in outline(file))
-        return tuple(self._resolve_owner(each) for entry in declared for each in (entry, *entry.members))
+        return tuple(self._resolve_owner(each) for entry in declared for each in entry.walk())
 
     def _resolve_owner(self, entry: OutlineEntry) -> OutlineEntry:
         """The entry, with its enum as the owner of a value that several enums have."""
@@ -76,9 +76,11 @@ class Index:
         # The elaborator also resolves names that it has generated.
         written = {span: entity for span, entity in self.uses.entities.items() if _is_written(span, entity)}
         written = {span: entity for span, entity in written.items() if "." not in entity.name}
-        return (
-            written | roles | declared | dict((*self._refined_names(), *self._left_out_names(), *self._bound_names()))
-        )
+        found = written | roles | declared
+        # A formula names a pause by the word on its line: a label, or the name of a procedure.
+        pauses = {span: found[e.binder] for span, e in written.items() if e.binder in found}
+        found |= {span: entity for span, entity in pauses.items() if _is_written(span, entity)}
+        return found | dict((*self._refined_names(), *self._left_out_names(), *self._bound_names()))
 
     def _bound_names(self) -> Iterator[tuple[Span, Entity]]:
         """The types in the lines of components, which the elaborator does not see."""

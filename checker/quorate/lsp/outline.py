@@ -1,6 +1,6 @@
 """The declarations of one file, from its syntax tree."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from itertools import takewhile
 from pathlib import Path
@@ -14,7 +14,7 @@ from quorate.support.frozen import frozen
 
 @frozen
 class OutlineEntry:
-    """A declaration with its members. `kind` is its keyword, `field` or `value`.
+    """A declaration with its members. `kind` is its keyword, `field`, `value` or `label`.
 
     `entity` is None if it does not declare a name. `span` is its name, `head` its text without the body, and `whole`
     all of it.
@@ -27,6 +27,11 @@ class OutlineEntry:
     head: Span
     whole: Span
     members: tuple[OutlineEntry, ...] = ()
+
+    def walk(self) -> Iterator[OutlineEntry]:
+        yield self
+        for member in self.members:
+            yield from member.walk()
 
     @property
     def signature(self) -> str:
@@ -85,9 +90,8 @@ def _entry(item: s.Declaration | s.RoleDeclaration, role: str) -> OutlineEntry |
         case s.DefineItem(_, name, parameters):
             return _named_entry(keyword, item, name, (name, *parameters)[-1], owner=role)
         case s.ActionItem(_, kind, name, parameters):
-            return _named_entry(
-                kind, item, name, (name, *parameters)[-1], "name" if kind == "procedure" else "step", role
-            )
+            last, labels = item.result or (name, *parameters)[-1], _label_entries(item, role)
+            return _named_entry(kind, item, name, last, "name" if kind == "procedure" else "step", role, labels)
         case s.PropertyItem():
             return _named_entry(item.kind, item, item.name, item.name, "property") if item.name is not None else None
         case s.LivenessItem(_, name):
@@ -119,6 +123,12 @@ def _entry(item: s.Declaration | s.RoleDeclaration, role: str) -> OutlineEntry |
             return None
         case _:
             assert_never(item)
+
+
+def _label_entries(item: s.ActionItem, role: str) -> Iterable[OutlineEntry]:
+    """The labels of pauses. Those with one name in a role are one entity, as a process can use several procedures."""
+    pauses = [tree for tree in s.walk(item.body) if isinstance(tree, s.RemoteCallStatement | s.WaitStatement)]
+    return (_named_entry("label", each, each.label, each, "label", role) for each in reversed(pauses) if each.label)
 
 
 def _named_entry(

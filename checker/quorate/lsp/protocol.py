@@ -32,7 +32,8 @@ _ICONS = {
         "Variable": "state shared ghost local",
         "Field": "field durable volatile",
         "Function": "define procedure",
-        "Method": "action timeout on extend after initially",
+        "Key": "label",
+        "Method": "process action timeout on extend after initially",
         "Property": "invariant lemma step reachable terminal assume liveness proof refinement scenario",
         "Keyword": "keyword",
     }.items()

@@ -71,6 +71,7 @@ def _whole_thread(ex: Expressions, tree: s.ExprTree, scope: Scope) -> _Thread | 
     missing = thread.head.parameters[len(thread.keys) :]
     if isinstance(tree, s.Name) and all(each.name in scope.names for each in missing):
         own = ex.check_each([(s.Name(tree.span, each.name), each.type) for each in missing], scope)
+        ex.symbols.uses.record(tree, "step", thread.head.role)  # the parameters have borrowed its span
         return _Thread(thread.head, (*thread.keys, *own))
     if missing:
         names = ", ".join(each.name for each in thread.head.parameters[1:])
@@ -120,6 +121,7 @@ def _positions_named(ex: Expressions, head: ProcessHead, word: s.Word) -> list[i
     if without_qualifier(word.text) == "idle":
         return [ir.IDLE]
     if pauses := _pauses_named(head, word):
+        ex.symbols.uses.record_local(word, pauses[0].word, None)
         return [position for pause in pauses for position in pause.positions]
     names = [*dict.fromkeys(["idle", *(pause.label or pause.name for pause in head.pauses.values())])]
     hint = f"use one of {', '.join(f'`{name}`' for name in names)}, or give a pause a label: `{word.text}: wait`"
@@ -145,14 +147,17 @@ def _stored_value(ex: Expressions, thread: _Thread, field: ir.ThreadField, span:
 def _elaborate_field(ex: Expressions, thread: _Thread, word: s.Word, scope: Scope, span: Span) -> ir.Expr:
     head, name = thread.head, without_qualifier(word.text)
     if name in head.variables:
+        ex.symbols.uses.record_local(word, head.variables[name].span, None)
         return thread.value_of(head.variables[name], span)
     fields = {each.name: each for each in _describe(ex, head, scope, span).fields if "." not in each.name}
     if name in fields:
+        ex.symbols.uses.record_local(word, fields[name].span, fields[name].type)
         return _stored_value(ex, thread, fields[name], span)
     hint = "a thread keeps a local only if a step after a pause reads it"
     if _pauses_named(head, word):
         hint = f"write `{head.name} is {name}`; a call also has `.done`, `.result` and its arguments"
-    ex.symbols.fail_with_suggestion(word, Alternatives(fields), "Q0206", f"`{head.name}` keeps no `{name}`", hint)
+    known = Alternatives([*head.variables, *fields, *(x.name for x in head.pauses.values() if x.kind == "call")])
+    ex.symbols.fail_with_suggestion(word, known, "Q0206", f"`{head.name}` keeps no `{name}`", hint)
 
 
 def _elaborate_part_of_call(
@@ -163,6 +168,7 @@ def _elaborate_part_of_call(
     if not calls or without_qualifier(call.text) in head.variables:
         return None
     if name == "done":
+        ex.symbols.uses.record_local(call, calls[0].word, None)
         return thread.is_at([each.position + 1 for each in calls], span)
     if len(pauses) > 1:
         hint = f"name one of them, such as `{calls[0].name}`"
@@ -180,12 +186,15 @@ def _elaborate_part_of_call(
         total = _without_unwrapping(value)
         parts.setdefault("node" if binder.name == "self" else binder.name, with_fresh_uids(substitute(total, keys)))
     if name in parts:
+        ex.symbols.uses.record_local(call, calls[0].word, None)
+        for binder in (each for each in parameters if each.name == name):
+            ex.symbols.uses.record_local(word, binder.span, binder.type)
         return parts[name]
     if any(field.name == without_qualifier(call.text) for field in process.fields):
         return None
     hint = f"it has {', '.join(f'`{each}`' for each in ('done', *parts))}; a result is kept only if a step reads it"
     ex.symbols.fail_with_suggestion(
-        word, Alternatives(parts), "Q0206", f"the call `{call.text}` keeps no `{name}`", hint
+        word, Alternatives(["done", *parts]), "Q0206", f"the call `{call.text}` keeps no `{name}`", hint
     )
 
 

@@ -16,13 +16,17 @@ type PauseKey = tuple[Span, ...]
 
 @frozen
 class Pause:
-    """A `call` or `wait` of a process. A call has this `position` and the next."""
+    """A `call` or `wait` of a process. A call has this `position` and the next.
+
+    `word` is the place of its label, or else of the name of its procedure.
+    """
 
     name: str
     label: str | None
     kind: Literal["call", "wait"]
     position: int
     span: Span
+    word: Span
 
     @property
     def positions(self) -> range:

@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Callable, Iterator
 from itertools import islice
+from typing import Literal
 
 from quorate.language.elaborate.context import Procedure, Role, Symbols
 from quorate.language.elaborate.processes.heads import Pause, PauseKey, unused_name, without_qualifier
@@ -62,7 +63,9 @@ def name_pauses(symbols: Symbols, role: Role, item: s.ActionItem) -> dict[PauseK
         else:
             seen[label] += 1
             name = label if labels[label] == 1 else unused_name(f"{label}_{seen[label]}", taken)
-        pauses[key] = Pause(name, label, "wait" if isinstance(tree, s.WaitStatement) else "call", position, tree.span)
+        word = tree.label or (tree.called.name if isinstance(tree, s.RemoteCallStatement) else tree)
+        kind: Literal["call", "wait"] = "wait" if isinstance(tree, s.WaitStatement) else "call"
+        pauses[key] = Pause(name, label, kind, position, tree.span, word.span)
         position += len(pauses[key].positions)
     return pauses
 

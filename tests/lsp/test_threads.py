@@ -1,0 +1,85 @@
+"""The names of processes, procedures, labels and locals in editors, and their format."""
+
+import re
+from pathlib import Path
+
+import pytest
+from quorate.formatting.formatter import format_source
+from quorate.lsp.completion import completions
+from quorate.lsp.rename import apply_edits, rename
+from quorate.lsp.workspace import Workspace
+from quorate.source import Source
+
+from tests.edits import replaced
+
+SPEC = (Path(__file__).parent / "threads.spec").read_text()
+FILE = "/specs/threads.spec"
+
+
+@pytest.mark.parametrize(
+    ("word", "declaration"),
+    [
+        ("work", "process work"),
+        ("add", "procedure add"),
+        ("touch", "procedure touch"),
+        ("ping", "procedure ping"),
+        ("both", "procedure both"),
+        ("amount", "procedure add"),
+        ("slot", "process work"),
+        ("tries", "volatile tries"),
+        ("adding", "adding: let"),
+        ("resting", "resting: wait"),
+        ("count", "adding: let count"),
+        ("other", "let other"),
+        ("peer", "for peer"),
+    ],
+)
+def test_each_use_leads_to_its_declaration_and_is_renamed(word: str, declaration: str) -> None:
+    workspace = Workspace({FILE: SPEC})
+    index, (renamed, count) = workspace.index(FILE), re.subn(rf"\b{word}\b", "renamed", SPEC)
+    uses = {span: index.definition(entity) for span, entity in index.occurrences.items() if span.text == word}
+    assert len(uses) == count
+    assert all(each and index.source.line(each.line).strip().startswith(declaration) for each in uses.values())
+    assert apply_edits(workspace, rename(workspace, [*uses][-1], "renamed")).texts == {FILE: renamed}
+
+
+def test_the_outline_has_processes_with_their_labels_and_the_types_of_results() -> None:
+    entries = {entry.label: entry for entry in Workspace({FILE: SPEC}).index(FILE).entries}
+    assert [each.label for each in entries["work"].members] == ["adding", "resting"]
+    assert [entries[name].signature for name in ("add", "work", "resting")] == [
+        "procedure add(amount in 0..1): 0..3",
+        "process work(slot in 0..1)",
+        "resting: wait",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("text", "offered"),
+    [
+        ("    ", "process"),
+        ("    process more\n        ", "call wait while for return"),
+        ("    process more\n        call ", "add touch"),
+        ("    process more\n        let got = ", "call"),
+        ("    process more\n        let got = call self.", "ping"),
+        ("    process more\n        call touch() on timeout ", "retry crash"),
+        ("    process more\n        call touch() on timeout\n            ", "call return"),
+        ("    process more\n        let got = call add(1)\n        call := ", "got"),
+        ("lemma L\n    forall n in Node: n.", "work"),
+        ("lemma L\n    forall n in Node: n.work(0) is ", "idle adding resting ping"),
+        ("lemma L\n    forall n in Node: n.work(0).", "tries other adding"),
+        ("lemma L\n    forall n in Node: n.work(0).adding.", "done result amount"),
+    ],
+)
+def test_completion_offers_what_can_follow(text: str, offered: str) -> None:
+    text = SPEC.partition("lemma")[0] + text
+    workspace = Workspace({FILE: text})
+    source = workspace.index(FILE).source
+    found = completions(workspace, source, text.count("\n") + 1, len(text.rpartition("\n")[2]) + 1)
+    assert set(offered.split()) <= {each.text for each in found}
+
+
+def test_the_format_keeps_a_process_and_repairs_its_blanks() -> None:
+    untidy = replaced(
+        SPEC, ("adding: let", "adding :let"), ("0..1): 0..3 ", "0..1) :0..3 "), ("add(slot)", "add (slot)")
+    )
+    assert format_source(Source(FILE, SPEC)) == format_source(Source(FILE, untidy)) == SPEC
