@@ -3,7 +3,7 @@
 A short trace is checked as a whole. A long one is read once and checked piece by piece, in constant memory.
 """
 
-from collections import deque
+from collections import Counter, deque
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 
@@ -19,6 +19,7 @@ from quorate.conform.read.log_files import LogFile
 from quorate.conform.read.text_logs import open_text
 from quorate.conform.reading import with_reading_warnings
 from quorate.conform.replay import LONG, ReplayResult, TraceSpec
+from quorate.conform.resolve.calls import report_name
 from quorate.conform.resolve.events import crashes_at_restart
 from quorate.conform.resolve.first_state import unclear_starts
 from quorate.conform.resolve.map_file import NameMap
@@ -106,6 +107,9 @@ def check_logs(
     if trace.header.inputs and any(network.synchronous for network in spec.networks):
         message = "a trace of `inputs` cannot be checked against a spec with a synchronous network"
         raise trace.header.where.error("Q1001", message, "remove `inputs`, and log one event for each step")
+    if trace.header.inputs and spec.processes:
+        message = "a trace of `inputs` cannot be checked against a spec with a process"
+        raise trace.header.where.error("Q1001", message, "remove `inputs`, and log the end of each call")
     job = PieceJob(
         spec,
         trace,
@@ -287,7 +291,7 @@ def _build_result(job: PieceJob, found: Findings, finished: bool) -> Conformance
         accepted=shown.accepted if shown else found.checked,
         steps=found.steps.total(),
         sizes=found.sizes,
-        actions=tuple((job.spec.actions[i].qualified, count) for i, count in sorted(found.steps.items())),
+        actions=_count_steps_by_name(job.spec, found.steps),
         fault=shown.event if shown else None,
         trace=shown.trace if shown else None,
         earlier=shown.steps - len(shown.trace.steps) if shown and shown.trace else 0,
@@ -302,6 +306,13 @@ def _build_result(job: PieceJob, found: Findings, finished: bool) -> Conformance
         not_done=(*found.not_done,),
     )
     return with_reading_warnings(answer, job.trace, job.renaming, found.ambiguity)
+
+
+def _count_steps_by_name(spec: ir.Spec, steps: Mapping[int, int]) -> tuple[tuple[str, int], ...]:
+    counts = Counter[str]()
+    for number, count in sorted(steps.items()):
+        counts[report_name(spec.actions[number])] += count
+    return tuple(counts.items())
 
 
 def _why_incomplete(found: Findings, finished: bool) -> str:

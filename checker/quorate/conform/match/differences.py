@@ -13,6 +13,7 @@ from quorate.interpret.display import to_value
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import State
 from quorate.language import types as ty
+from quorate.language.passes.call_records import RESULT, call_parts, ended_call, pick_name
 from quorate.verdict import MapValue, ShownValue, show
 
 _MAX_VALUE_LENGTH = 120  # characters of a value in a sentence
@@ -59,8 +60,20 @@ def _named_differences(
             found += _message_differences(matcher, resolved, matcher.sent_messages(before, done))
         if done is not None:
             picks = matcher.mismatched_picks(resolved, done)
-            found += [(name, f"it would pick another value for `{name}`") for name in picks]
+            found += [_pick_difference(matcher, resolved, done, name) for name in picks]
     return found
+
+
+def _pick_difference(matcher: EventMatcher, resolved: ResolvedEvent, done: TakenStep, name: str) -> tuple[str, str]:
+    spec = matcher.driver.spec
+    procedure = ended_call(spec.actions[done.taken.action])
+    parts = {pick_name(procedure, part): part for part in call_parts(spec, procedure)} if procedure else {}
+    if name not in parts:
+        return name, f"it would pick another value for `{name}`"
+    binder, value = next(each for each in done.taken.choices if each[0].name == name)
+    traced = next(each.picks[name] for each in resolved.candidates if each.action == done.taken.action)[binder.type]
+    subject = RESULT if parts[name] == RESULT else f"`{parts[name]}`"
+    return parts[name], _describe_difference(matcher, (subject, value, traced, binder.type), "would be")
 
 
 def _describe_difference(matcher: EventMatcher, difference: Difference, verb: str) -> str:

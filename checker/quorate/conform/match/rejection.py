@@ -10,6 +10,7 @@ from quorate.conform.match.differences import count_differences, describe_messag
 from quorate.conform.match.event_matching import EventMatcher
 from quorate.conform.match.search import Rejection
 from quorate.conform.match.successors import Successors
+from quorate.conform.resolve.calls import is_call_named
 from quorate.conform.resolve.events import ResolvedEvent
 from quorate.conform.resolve.patterns import MessagePattern
 from quorate.conform.stepping.decisions import explain_effects
@@ -20,6 +21,7 @@ from quorate.interpret.closures import Env
 from quorate.interpret.interpreter import State
 from quorate.interpret.spans import span_place
 from quorate.language import types as ty
+from quorate.language.passes.call_records import ended_call
 from quorate.verdict import EventAtFault, Obstacle
 
 _MAX_OBSTACLES = 12  # obstacles in a report
@@ -109,7 +111,7 @@ def _effect_obstacle(matcher: EventMatcher, resolved: ResolvedEvent, state: Stat
     fields, sentences = differences(matcher, resolved, state, done)
     names: Env = {binder.uid: value for binder, value in done.taken.choices}
     return Obstacle(
-        action.qualified,
+        ended_call(action) or action.qualified,
         "effect",
         shown_arguments(matcher.driver, state, done.taken.action, names),
         differences=sentences,
@@ -145,6 +147,11 @@ def _no_step_obstacle(matcher: EventMatcher, resolved: ResolvedEvent, state: Sta
     if is_input or (resolved.idle and (resolved.event.action or not resolved.set)):
         fields, sentences = differences(matcher, resolved, state, None)
         return Obstacle(resolved.event.action or "no step", "effect", differences=sentences, fields=fields)
+    if (call := resolved.event.action) and any(
+        is_call_named(matcher.driver.spec.actions[each.action], call) for each in resolved.candidates
+    ):
+        reason = f"no such thread of {resolved.event.node} can reach the end of a call of `{call}` here"
+        return Obstacle(call, "guard", differences=(reason,))
     if resolved.candidates and not matcher.possible_candidates(resolved, state):
         changed, kinds = matcher.required_effects(resolved, state)
         fields = tuple(matcher.driver.spec.variables[i].short_name for i in sorted(changed))

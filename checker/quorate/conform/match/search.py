@@ -21,7 +21,7 @@ from quorate.conform.match.successors import MAX_TRIED, Attempt, Successors
 from quorate.conform.match.trace_instance import received_kinds
 from quorate.conform.read.events import Event, EventSource
 from quorate.conform.stepping.cells import Cell, Cells
-from quorate.conform.stepping.folding import UndecidedStep
+from quorate.conform.stepping.folding import UndecidedStep, surely_equal
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.support.frozen import frozen
@@ -77,12 +77,18 @@ class Rejection:
 class HiddenSteps:
     """The hidden actions, by number, and how many hidden steps there may be between two events.
 
-    `is_stated`: the user has given this number, so it is not a limit of the search.
+    `is_stated`: the user has given this number, so it is not a limit of the search. The hidden steps `of_threads`
+    are not counted.
     """
 
     hidden: tuple[int, ...]
     max_steps: int
     is_stated: bool
+    of_threads: tuple[int, ...] = ()
+
+    @property
+    def actions(self) -> tuple[int, ...]:
+        return *self.hidden, *self.of_threads
 
 
 class BehaviourSearch:
@@ -239,7 +245,7 @@ class BehaviourSearch:
         unlogged = [
             i
             for i, action in enumerate(self.spec.actions)
-            if self.survey.gaps or self.inputs or action.kind == "lose" or i in (*self.unseen.hidden, self._next_round)
+            if self.survey.gaps or self.inputs or action.kind == "lose" or i in (*self.unseen.actions, self._next_round)
         ]
         return CellWriters(self.steps, cells, self.tape.read_remaining(), unlogged)
 
@@ -256,7 +262,7 @@ class BehaviourSearch:
         """The next points, in reverse order: the search visits the last one first."""
         place, free = self._first_event(point)
         following = self._points_after_event(point, place)
-        may_hide = not point.closed and bool(self.unseen.hidden or point.gaps or self._next_round is not None)
+        may_hide = not point.closed and bool(self.unseen.actions or point.gaps or self._next_round is not None)
         if may_hide or not free:
             yield self._alternative_points(point, None if free else place, may_hide)
         yield from reversed(following)
@@ -265,7 +271,7 @@ class BehaviourSearch:
         """The position of the event to try first, and whether it commutes with all events of other nodes."""
         if not self.survey.open_order:
             return point.next, True
-        if not self.unseen.hidden:
+        if not self.unseen.actions:
             waiting = {lane for lane, _ in point.gaps}
             for place in self.tape.next_positions(point.next, point.ahead):
                 ordered = self.tape.event_at(place)
@@ -275,7 +281,7 @@ class BehaviourSearch:
                 late = resolved.event.lane in waiting or self.steps.has_lost_steps(point.run, resolved)
                 if not late and self.commuting.commutes_with_all(resolved):
                     return place, True
-        return point.next, not point.gaps and not self.unseen.hidden and self._is_only_head(point)
+        return point.next, not point.gaps and not self.unseen.actions and self._is_only_head(point)
 
     def _is_only_head(self, point: SearchPoint) -> bool:
         return bool(self.survey.killed) and len(list(self.tape.next_positions(point.next, point.ahead))) == 1
@@ -296,7 +302,7 @@ class BehaviourSearch:
                         following.append(new := replace(new, trail=self._extend_trail(each, new.run)))
                         yield new
             edge = following
-        if may_hide and not self.unseen.is_stated and not self.hides_more:
+        if may_hide and self.unseen.hidden and not self.unseen.is_stated and not self.hides_more:
             self.hides_more = self._can_hide_more(reached)
 
     def _can_hide_more(self, reached: Set[SearchPoint]) -> bool:
@@ -398,12 +404,23 @@ class BehaviourSearch:
 
     # --- steps without an event -----------------------------------------------------------------------
 
+    def _only_removes_request(self, number: int, before: Hypothesis, after: Hypothesis) -> bool:
+        """Whether a late request has had no effect. That equals its loss, which is tried where a step can see it."""
+        if not (action := self.spec.actions[number]).is_handler:
+            return False
+        others = (i for i, variable in enumerate(self.spec.variables) if variable.message != action.message)
+        return all(surely_equal(before.state[i], after.state[i]) for i in others)
+
     def _points_after_unlogged(self, point: SearchPoint) -> Iterator[SearchPoint]:
         """The points after one step without an event."""
         self.steps.here = point.accepted_count
         if self._next_round is not None:
             for run in self.steps.runs_after_round(point.run, self._next_round):
                 yield replace(point, run=run, closed=True)
+        for number in self.unseen.of_threads:
+            for run in self.steps.runs_after_action(point.run, None, number):
+                if not self._only_removes_request(number, point.run, run):
+                    yield replace(point, run=run, closed=True)
         if point.hidden < self.unseen.max_steps:
             for number in self.unseen.hidden:
                 for run in self.steps.runs_after_action(point.run, None, number):

@@ -28,7 +28,9 @@ from quorate.interpret.replay import consumed_message
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.unbounded_types import unbounded_types, unbounded_types_in
+from quorate.language.passes.call_records import ended_call
 from quorate.language.passes.transit_reads import replace_transit_reads_by_sent, transit_variables_read
+from quorate.language.threads import as_position_test
 from quorate.support.budget import Budget
 from quorate.verdict.check import FAILED_ASSERTION
 
@@ -167,8 +169,15 @@ class Successors:
                         accepted = result
                         self._note_choices(run, result)
                         yield from [run] if self._is_deferred_crash(resolved) else runs
-                    elif len(tried) < MAX_TRIED:
+                    elif len(tried) < MAX_TRIED and not self._is_elsewhere(result):
                         tried.append((before.state, result))
+
+    def _is_elsewhere(self, result: TakenStep | BlockedStep) -> bool:
+        """Whether the step belongs to another position than that of its thread, which explains no rejection."""
+        if not isinstance(result, BlockedStep) or result.condition is None:
+            return False
+        action = self.driver.spec.actions[result.action]
+        return ended_call(action) is not None and as_position_test(self.driver.spec, result.condition) is not None
 
     def _is_unchanged(self, run: Hypothesis, resolved: ResolvedEvent) -> bool:
         try:

@@ -9,6 +9,7 @@ from typing import NamedTuple
 from quorate.conform.match.event_order import ChannelBreaks
 from quorate.conform.read.events import Event, EventIndex, EventSource, Header, TraceFiles, TraceLine
 from quorate.conform.resolve.actions import is_free_step, message_parameter
+from quorate.conform.resolve.calls import hidden_thread_steps
 from quorate.conform.resolve.events import EventResolver, ResolvedEvent
 from quorate.conform.resolve.map_file import NameMap
 from quorate.conform.resolve.node_names import node_sorts
@@ -273,7 +274,8 @@ class Surveyor:
         if found.started and all(start.sent is None for start in self._header.start):
             found.before_start = unknown & self._early
         # If the trace has the ids of all messages, an unknown one cannot be received in any order of the events.
-        all_named = self._header.messages and not (found.anonymous or found.gaps or self._renaming.hidden)
+        has_hidden = self._renaming.hidden or self._spec.processes
+        all_named = self._header.messages and not (found.anonymous or found.gaps or has_hidden)
         if not found.is_piece and not all_named:
             found.unnamed |= {kind for name in unknown - found.before_start for kind in self._unsent[name]}
 
@@ -283,6 +285,7 @@ def _order_restarts(
 ) -> None:
     """Derive the constraints of restarts on the order of events, and whether these are all constraints."""
     hidden = [action for action in spec.actions if action.qualified in renaming.hidden]
+    hidden += (spec.actions[number] for number in hidden_thread_steps(spec))
     unseen = {action.kind for action in hidden}
     # Otherwise a message without a receipt can have been received or lost in a missing or hidden step, or lost because
     # the link was broken.

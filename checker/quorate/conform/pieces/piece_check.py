@@ -41,6 +41,7 @@ from quorate.conform.pieces.checkpoint import Checkpoint, PieceStart, make_check
 from quorate.conform.pieces.portable_values import ValueExporter, ValueImporter
 from quorate.conform.read.events import Event, TraceFiles
 from quorate.conform.resolve.actions import is_free_step
+from quorate.conform.resolve.calls import hidden_thread_steps, is_call_named
 from quorate.conform.resolve.events import EventResolver
 from quorate.conform.resolve.map_file import NameMap
 from quorate.conform.resolve.node_names import declared_node_sorts, node_ambiguity, spelling_warnings
@@ -266,9 +267,11 @@ class _PieceSearch:
         named = {name: max(1, made.valuations[0].domains.sizes[name] - more) for name, more in slack.items()}
         self.driver = Driver(made, axes if axes or survey.started else None, branches=False, named=named)
         self.driver.monitor.overrun.update(before.overrun)
-        listed = tuple(self._hidden_action_index(name) for name in job.renaming.hidden)
+        listed = tuple(number for name in job.renaming.hidden for number in self._hidden_action_numbers(name))
         has_inputs = job.trace.header.inputs
-        self.hidden = () if has_inputs and _are_only_in_inputs(job.unasserted or spec, survey, listed) else listed
+        counted = () if has_inputs and _are_only_in_inputs(job.unasserted or spec, survey, listed) else listed
+        of_threads = hidden_thread_steps(spec)
+        self.hidden = (*counted, *of_threads)
         self.given = {*job.trace.header.constants, *job.overrides}
         reader = ValueReader(spec, survey.names, made.valuations[0].domains, self.given)
         resolver = EventResolver(spec, job.trace, reader, survey.earlier.down, survey.earlier.running)
@@ -279,7 +282,7 @@ class _PieceSearch:
         self.messages = MessageMatcher(self.matcher, survey, self._fully_logged_kinds(), unseen)
         most = job.renaming.most_hidden
         hidden = HiddenSteps(
-            self.hidden, 1 if most is None else most, most is not None and (bool(listed) or has_inputs)
+            counted, 1 if most is None else most, most is not None and (bool(listed) or has_inputs), of_threads
         )
         self.steps = Successors(self.messages, job.guards, slack, job.max_states, job.budget)
         inputs = None
@@ -306,14 +309,17 @@ class _PieceSearch:
             spellings={**dict(spelling_warnings(survey.names, survey.lanes)), **before.spellings},
         )
 
-    def _hidden_action_index(self, name: str) -> int:
-        names = [action.qualified for action in self.driver.spec.actions]
+    def _hidden_action_numbers(self, name: str) -> list[int]:
+        actions = self.driver.spec.actions
+        if endings := [i for i, action in enumerate(actions) if is_call_named(action, name) and not action.interrupts]:
+            return endings
+        names = [action.qualified for action in actions]
         if name not in names:
             hint = did_you_mean(name, names) or f"the actions are {', '.join(names)}"
             raise SpecError(
                 [Diagnostic("Q1004", f"`hidden` names `{name}`, which is not an action of the spec", hint=hint)]
             )
-        return names.index(name)
+        return [names.index(name)]
 
     def _may_defer(self, commuting: Commutativity) -> bool:
         """Whether a silent step can move to its node's next input, because no event or other node depends on it.

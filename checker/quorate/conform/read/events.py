@@ -26,6 +26,11 @@ PAUSE_SECONDS = 0.2
 """The seconds between two attempts to read from a followed log."""
 
 MEMBERS = ("node", "action", "args", "received", "heard", "set", "is", "sent", "time", "seq", "note", "base", "code")
+CALL_MEMBERS = ("result", "timed_out")
+"""The members for the end of a call. Unlike the others, they can be ignored, as a logger may use these names."""
+CALL_RESULT = "(result)"
+"""The name under which `Event.args` has the result of a call."""
+
 _LOGGER_MEMBERS = frozenset(
     """@timestamp @version caller file filename func function host hostname level levelname line lineno logger
     logger_name message module msg name pid service severity source span_id target thread thread_name timestamp trace_id
@@ -102,6 +107,7 @@ class Event:
     missing: int = 0
     base: Mapping[str, Json] | None = None
     code: str | None = None
+    timed_out: bool = False
 
     @property
     def sent_ids(self) -> list[str]:
@@ -456,7 +462,7 @@ def _start_events(where: TraceLine, data: dict[str, Json], nodes: Iterable[str |
 
 
 def parse_event(where: TraceLine, data: dict[str, Json]) -> Event:
-    _check_members(where, data, MEMBERS, "an event")
+    _check_members(where, data, (*MEMBERS, *CALL_MEMBERS), "an event")
     node = data.get("node")
     if node is not None and not is_node_name(node):
         raise where.error("Q1001", "`node` must be a string or an integer")
@@ -477,7 +483,8 @@ def parse_event(where: TraceLine, data: dict[str, Json]) -> Event:
         where,
         node=node,
         action=_typed_member(where, data, "action", str, None),
-        args=_typed_member(where, data, "args", dict, {}),
+        args=_typed_member(where, data, "args", dict, {}) | ({CALL_RESULT: data["result"]} if "result" in data else {}),
+        timed_out=_typed_member(where, data, "timed_out", bool, False),
         received=received,
         heard=tuple(heard),
         set=_typed_member(where, data, "set", dict, {}),

@@ -5,7 +5,7 @@ import warnings
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 
-from quorate.conform.read.events import MEMBERS, Json
+from quorate.conform.read.events import CALL_MEMBERS, MEMBERS, Json
 from quorate.source import did_you_mean
 from quorate.support.frozen import frozen
 from quorate.verdict import Hexadecimal
@@ -109,7 +109,7 @@ def parse_line_pattern(entry: Json) -> LinePattern:
     """One entry of `lines`. A group that the event does not mention is an argument. Raises ValueError."""
     if not isinstance(entry, dict):
         raise ValueError("it must be a table")
-    for name in sorted(entry.keys() - (keys := {"pattern", "like", *MEMBERS})):
+    for name in sorted(entry.keys() - (keys := {"pattern", "like", *MEMBERS, *CALL_MEMBERS})):
         raise ValueError(f"it has an unknown key `{name}`; {did_you_mean(name, sorted(keys)) or 'remove it'}")
     event = {"node": "{node}", "args": {}, **entry}
     regex = compile_pattern(event.pop("pattern", None))

@@ -4,11 +4,13 @@ from collections.abc import Mapping
 from dataclasses import field
 
 from quorate.conform.read.events import Event
+from quorate.conform.resolve.calls import call_endings, with_picks_of_call
 from quorate.conform.stepping.action_bodies import pick_binders
 from quorate.conform.stepping.trace_values import InvalidValue, ValueReader, sorts_in
 from quorate.interpret.domains import Value
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.passes.call_records import ended_call
 from quorate.source import did_you_mean
 from quorate.support.frozen import frozen
 
@@ -31,7 +33,7 @@ class ActionResolver:
     def __init__(self, spec: ir.Spec, reader: ValueReader) -> None:
         self.spec, self.reader = spec, reader
         self._without_args: dict[object, tuple[Candidate, ...]] = {}
-        self._numbers: dict[tuple[str | None, str | None, bool], list[int]] = {}
+        self._numbers: dict[tuple[str | None, str | None, bool, bool], list[int]] = {}
         self._choices: dict[int, tuple[dict[str, ir.Binder], dict[str, list[ty.Type]]]] = {}
 
     def declares_action(self, name: str, node: tuple[str, int] | None) -> bool:
@@ -46,7 +48,7 @@ class ActionResolver:
     def action_numbers(self, event: Event, node: tuple[str, int] | None) -> list[int]:
         """The numbers of the actions that the event can be. Raises SpecError (Q1002) if the spec has no such action."""
         role = node[0] if node else None
-        key = (event.action, role, event.received is not None)
+        key = (event.action, role, event.received is not None, event.timed_out)
         if key not in self._numbers:
             self._numbers[key] = self._find_actions(event, role)
         return self._numbers[key]
@@ -58,10 +60,11 @@ class ActionResolver:
             return [i for i, a in steps if event.received is None or message_parameter(a) is not None]
         found = [i for i, a in every if a.role == role and event.action in (a.label, a.qualified)]
         found = found or [i for i, a in every if a.role is None and event.action == a.qualified]
+        found = found or call_endings(self.spec, event, role)
         if not found:
-            names = [a.label for a in self.spec.actions if a.role in (role, None)]
+            names = [*dict.fromkeys(event_name(a) for a in self.spec.actions if a.role in (role, None))]
             where = f"for {role}" if role else "for this node" if event.node is not None else "outside of roles"
-            owners = [a.role for a in self.spec.actions if a.label == event.action]
+            owners = [a.role for a in self.spec.actions if event_name(a) == event.action]
             hint = f"it is an action of {owners[0]}: set `node` to one of its nodes" if owners else (
                 did_you_mean(event.action, names) or "rename it in a map file, or list it there under `ignore`"
             )  # fmt: skip
@@ -69,7 +72,7 @@ class ActionResolver:
         return found
 
     def candidates(self, event: Event, node: tuple[str, int] | None, numbers: list[int]) -> tuple[Candidate, ...]:
-        key = event.action, node, event.received is None
+        key = event.action, node, event.received is None, event.timed_out
         if not event.args and key in self._without_args:
             return self._without_args[key]
         found = tuple([c for n in numbers if (c := self.candidate(event, node, n)) is not None])
@@ -94,6 +97,9 @@ class ActionResolver:
         The result is None if the event does not name an action, and its `args` do not fit this one.
         """
         action = self.spec.actions[number]
+        if (renamed := with_picks_of_call(self.spec, event, action)) is None:
+            return None
+        event = renamed
         given: dict[int, Value] = {}
         if action.role is not None:
             assert node is not None
@@ -135,6 +141,12 @@ class ActionResolver:
             types = {b.name: [*dict.fromkeys(c.type for c in picked if c.name == b.name)] for b in picked}
             known = self._choices[number] = {b.name: b for b in parameters}, types
         return known
+
+
+def event_name(action: ir.ActionDecl) -> str:
+    """The name of a step in a trace. For the end of a call, it is that of the procedure."""
+    procedure = ended_call(action)
+    return action.label if procedure is None else procedure.rpartition(".")[2]
 
 
 def is_free_step(action: ir.ActionDecl) -> bool:

@@ -7,6 +7,7 @@ from typing import NamedTuple
 from quorate.conform.read.events import Event, EventIndex, EventSource, Header, TraceFiles
 from quorate.conform.read.text_logs import TextTrace
 from quorate.conform.resolve.actions import ActionResolver, Candidate, message_parameter
+from quorate.conform.resolve.calls import is_call_named
 from quorate.conform.resolve.members import EventForm, check_members, needs_step
 from quorate.conform.resolve.patterns import MessagePattern, PatternResolver
 from quorate.conform.resolve.places import KnownValue, PlaceResolver
@@ -228,6 +229,7 @@ class EventResolver:
             owners = [a.role for a in actions if message_parameter(a) is not None and a.kind != "lose"]
         elif event.action is not None:
             owners = [a.role for a in actions if a.role and event.action in (a.label, a.qualified)]
+            owners += (a.role for a in actions if is_call_named(a, event.action))
         if event.action in ("crash", "restart") and not owners:
             return set(self._roles_with_fields(event, self.roles))
         return set() if None in owners else set(filter(None, owners))

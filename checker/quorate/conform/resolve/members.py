@@ -13,7 +13,7 @@ from quorate.conform.read.events import Event
 class EventForm(Enum):
     """The kind of an event, with the members that are compared besides `_ALWAYS`."""
 
-    STEP = ("missing", "args", "received", "sent")  # an action of the spec
+    STEP = ("missing", "args", "received", "sent", "timed_out")  # an action of the spec
     CRASH = ("missing", "args")  # a `crash` that is a step
     RESTART = ("missing", "args", "sent", "base")  # a `restart` that can be the step of its crash
     RECOVERY = ("missing", "sent", "base")  # a `restart` after that step, or of a node that cannot fail

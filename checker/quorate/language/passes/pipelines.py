@@ -15,6 +15,7 @@ from functools import partial
 
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
+from quorate.language.passes.call_records import with_call_records
 from quorate.language.passes.claims import select_claims, without_liveness, without_safety
 from quorate.language.passes.constraints import with_constraints
 from quorate.language.passes.fair_copies import with_fair_copies, without_outcomes
@@ -109,7 +110,7 @@ def prepare_for_traces(spec: ir.Spec, tested: Collection[ir.Expr] = ()) -> ir.Sp
         ir.Read(v.name, type=v.type, span=v.span) for v in spec.variables if v.kind == "sent" and v.message in outputs
     )
     needed = partial(without_history, constraints=(*kept, *tested), errors=HistoryErrors.OF_SENDS)
-    return apply_passes(spec, without_safety, without_liveness, needed)
+    return apply_passes(spec, without_safety, without_liveness, needed, with_call_records)
 
 
 def prepare_for_watch_expression(spec: ir.Spec, expr: ir.Expr) -> ir.Spec:
