@@ -62,6 +62,8 @@ PROPORTIONS = (
     Proportions(2, 2, 6),
     Proportions(1, 1, 3),
 )
+PROPORTIONS_OF_PROCESSES = (Proportions(2, 2, 5, sparse=True), Proportions(3, 3, 5, sparse=True), Proportions(1, 1, 3))
+"""With more threads, faults end nearly each of them before a walk has taken it through its process."""
 
 
 def small_instances(circuit: LoadedCircuit, rng: random.Random) -> Iterator[Instance]:
@@ -87,7 +89,8 @@ def small_instances(circuit: LoadedCircuit, rng: random.Random) -> Iterator[Inst
     if stores_integers(spec):
         own = (x for each in own for x in (_with_random_numbers(spec, each, rng) if _overflows(each) else [each]))
     seen = set()
-    for instance in chain(map(by_rule, PROPORTIONS), islice(filter(None, map(made, own)), 1)):
+    wanted = PROPORTIONS_OF_PROCESSES if spec.processes else PROPORTIONS
+    for instance in chain(map(by_rule, wanted), islice(filter(None, map(made, own)), 1)):
         if instance is not None and instance not in seen:
             seen.add(instance)
             yield instance

@@ -4,6 +4,7 @@ import itertools
 import random
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from functools import cache, cached_property
 
 from quorate.infer.clauses.arithmetic.columns import Columns
@@ -23,6 +24,7 @@ from quorate.infer.clauses.sampling import InstanceSample, interpreted_sample
 from quorate.infer.clauses.search import CubeQuery, CubeSearch, EmptyCube
 from quorate.infer.clauses.strength import significant_violations, strongest_clauses
 from quorate.infer.clauses.tables import NoTableFormError, Tables
+from quorate.infer.clauses.threads import Widening, field_clauses
 from quorate.infer.clauses.variants import Variation
 from quorate.infer.clauses.wiring import CircuitTranslator
 from quorate.infer.text.formulas import clause_text
@@ -78,7 +80,7 @@ CUBES_PER_CLAUSE = 6
 LARGE_SPEC_NODES = 400
 """A spec with more expressions in its steps gets fewer instances, because each takes seconds to compile."""
 LARGE_SPEC_INSTANCES = 2
-"""The number of instances of such a spec."""
+"""The number of instances of such a spec. With processes, it also gets the one with a single thread of each."""
 
 type _Key = str
 """The `key` of the clause that negates a cube."""
@@ -114,6 +116,7 @@ class ClauseSource:
         stated = [c for p in spec.properties if p.kind in ("invariant", "lemma") for c in p.clauses]
         self._stated = [Conjecture(f"stated {i}", clause, 0) for i, clause in enumerate(stated)]
         self._causes = CauseClauses(self._circuit.gates, self._search, self._passes_screening)
+        self._widening, self._widened = Widening(spec, self._passes_screening), cache(self._widen)
         self._doublings = 0
         self._cubes: dict[_Key, EmptyCube] = {}
         self._conjecture, self._violations = cache(self._build_conjecture), cache(self._violations_of)
@@ -197,7 +200,7 @@ class ClauseSource:
                 reason = str(error)
             else:
                 made += 1
-            if made == LARGE_SPEC_INSTANCES and size > LARGE_SPEC_NODES:
+            if made == LARGE_SPEC_INSTANCES + bool(self.spec.processes) and size > LARGE_SPEC_NODES:
                 break
         if not made:
             raise Unavailable(reason)
@@ -277,7 +280,18 @@ class ClauseSource:
     def derived_candidates(self) -> list[Conjecture]:
         """The clauses from the steps and those about integers, the cheapest first. Most of them survive."""
         terms = Terms(self.spec)
-        return derived_clauses(terms, self._passes_screening, self._fitted_facts(terms), self._holds_initially)
+        derived = derived_clauses(terms, self._passes_screening, self._fitted_facts(terms), self._holds_initially)
+        return [*(each for each in field_clauses(terms.make) if self._passes_screening(each.formula)), *derived]
+
+    def widened(self, clause: Conjecture) -> Conjecture:
+        """The clause with its claim at more positions of threads, as far as the sample allows."""
+        wider = self._widened(clause) if self.spec.processes else None
+        return wider if wider is not None and self.survives_sample(wider) else clause
+
+    def _widen(self, clause: Conjecture) -> Conjecture | None:
+        if (formula := self._widening.widen(clause.formula)) is None:
+            return None
+        return replace(clause, key=f"widened {clause_text(self.spec, formula)}", formula=formula)
 
     def _holds_initially(self, formula: ir.Expr) -> bool:
         return all(self.holds(Conjecture("", formula, 0), self.prepare_state(*start)) for start in self._starts)

@@ -65,7 +65,8 @@ class Pools:
     def add_derived(self, solver: ScopeSolver, observed: ObservedState, needed: Collection[Conjecture]) -> bool:
         """Add derived clauses that exclude a counterexample. False if there is none."""
         barred = self._barred_clauses(solver, needed).union(self.failures)
-        self.add(solver, found := list(islice(self.source().derived_exclusions(observed, barred), _BATCH)))
+        found = list(islice(self.source().derived_exclusions(observed, barred), _BATCH))
+        self.add(solver, (self._widened(clause, barred) for clause in found))
         return bool(found)
 
     def add_causes(
@@ -74,8 +75,9 @@ class Pools:
         """Like `add_derived`, with clauses from the cause of the counterexample."""
         if goal.preservation is None:
             return False
-        clauses = self.source().cause_exclusions(observed, *goal.preservation, self._barred_clauses(solver, needed))
-        self.add(solver, found := list(islice(clauses, _CAUSE_BATCH)))
+        barred = self._barred_clauses(solver, needed)
+        found = list(islice(self.source().cause_exclusions(observed, *goal.preservation, barred), _CAUSE_BATCH))
+        self.add(solver, (self._widened(clause, barred) for clause in found))
         return bool(found)
 
     def add_searched(
@@ -100,10 +102,15 @@ class Pools:
                 break
         for rank, each in enumerate(answer.found):
             cost = each.conjecture.cost + _RANK_COST * rank - _EXCLUSION_BONUS * len(each.also) / (1 + len(earlier))
-            self.costs[each.conjecture] = min(cost, self.costs.get(each.conjecture, cost))
-        self.add(solver, (each.conjecture for each in answer.found))
+            wider = self._widened(each.conjecture, barred)
+            self.costs[wider] = min(cost, self.costs.get(wider, cost))
+            self.add(solver, [wider])
         self.add(solver, late := list(islice(source.derived_exclusions(observed, barred, late=True), _BATCH)))
         return bool(answer.found or late)
+
+    def _widened(self, clause: Conjecture, barred: Collection[Conjecture]) -> Conjecture:
+        """The widened clause. Once that has failed, it is the clause itself."""
+        return clause if (wider := self.source().widened(clause)) in barred else wider
 
     def _barred_clauses(self, solver: ScopeSolver, needed: Collection[Conjecture]) -> set[Conjecture]:
         return self.aside | self.rejected | {*self._offered[solver], *needed}

@@ -14,6 +14,7 @@ from quorate.language import types as ty
 from quorate.language.analyses.expressions import conjuncts, has_range
 from quorate.language.formula_printer import ASCENDING, FormulaPrinter, strip_lift
 from quorate.language.ir import build
+from quorate.language.threads import PositionTest, merge_position_tests
 from quorate.language.traverse import children, free_uids, rebuild, substitute, subterms
 from quorate.support.frozen import frozen
 
@@ -48,7 +49,8 @@ def _is_claim(conclusion: ir.Expr) -> bool:
 def _arrange_as_implication(style: NamingStyle, formula: ir.Expr) -> Implication:
     """The clause as an implication. Comparisons stay before a later partial operation, which they may protect."""
     bound: list[ir.Binder] = []
-    literals = list(dict.fromkeys(_disjuncts(formula, bound)))
+    merged = merge_position_tests(style.spec, [*dict.fromkeys(_disjuncts(formula, bound))], is_conjunction=False)
+    literals = [_position_literal(each) if isinstance(each, PositionTest) else each for each in merged]
     literals = [_tidy_expression(style.with_definitions(literal)) for literal in literals]
     for binder in reversed(bound):
         literals = _inline_alias(style, binder, bound, literals)
@@ -76,6 +78,12 @@ def _arrange_as_implication(style: NamingStyle, formula: ir.Expr) -> Implication
         premises, conclusions = [negate_readably(x) for x in conclusions[:-1]], conclusions[-1:]
     used = _order_binders(style.spec, bound, [*premises, *conclusions])
     return Implication(used, _order_as_chain(premises), tuple(conclusions))
+
+
+def _position_literal(test: PositionTest) -> ir.Expr:
+    """The test as a literal that reads as a premise, unless it names the fewer positions as a conclusion."""
+    is_premise = ir.IDLE in test.values or len(test.negation.values) <= len(test.values)
+    return build.not_(test.negation.formula) if is_premise else test.formula
 
 
 def _disjuncts(formula: ir.Expr, bound: list[ir.Binder]) -> Iterator[ir.Expr]:

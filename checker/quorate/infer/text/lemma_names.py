@@ -13,6 +13,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.formula_printer import strip_lift
 from quorate.language.syntax.keywords import TYPES
+from quorate.language.threads import PositionTest, as_position_test
 from quorate.language.traverse import subterms
 from quorate.verdict.agenda import NO_DEADLOCK
 from quorate.verdict.check import ERROR_NAMES
@@ -140,6 +141,8 @@ def _describe_literals(spec: ir.Spec, literals: Iterable[ir.Expr]) -> list[str]:
 
 def _describe_literal(spec: ir.Spec, literal: ir.Expr, verb: str = "") -> str:
     """The meaning of a literal in a few words; empty if it only compares variables. `verb` precedes a relation."""
+    if test := as_position_test(spec, literal):
+        return _describe_positions(test)
     match literal:
         case ir.Not(operand):
             return _add_prefix("Not", _describe_literal(spec, operand))
@@ -171,6 +174,16 @@ def _describe_literal(spec: ir.Spec, literal: ir.Expr, verb: str = "") -> str:
             return _subject(literal)
         case _:
             return _add_prefix("RuleFor", _subject(literal))
+
+
+def _describe_positions(test: PositionTest) -> str:
+    """The first of the positions, or of the others if these are fewer: `AtUpdate`, `NotIdle`, `FromAfterGet`."""
+    is_negative = (ir.IDLE in test.values and len(test.values) > 1) or test.negation.values == {ir.IDLE}
+    values = test.negation.values if is_negative else test.values
+    first = test.process.positions[min(values, default=ir.IDLE)]
+    has_several = len({test.process.positions[each].name for each in values}) > 1
+    word = "After" if first.kind == "done" else "From" if has_several else "" if first.kind == "idle" else "At"
+    return "Not" * is_negative + word + _camel(first.name)
 
 
 def _describe_comparison(spec: ir.Spec, literal: ir.Binary, verb: str) -> str:

@@ -9,6 +9,7 @@ from quorate.infer.clauses.grammar.item_sets import ItemSet, find_record_sets
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator
 from quorate.infer.clauses.grammar.usage import Usage, is_alias
 from quorate.infer.clauses.tables import Tables, is_scalar
+from quorate.infer.clauses.threads import position_atoms
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
@@ -23,6 +24,8 @@ from quorate.language.traverse import free_uids, subterms, walk_parts
 
 READ = 3
 """The cost of a variable or a definition. phrases.py explains the unit."""
+POSITION = 1
+"""The cost of a test of a thread's position. Most lemmas about a process have one."""
 FIELD = 1
 """The cost of a field of a message. It is low, because the variable for the message has a cost too."""
 GUARD = 1
@@ -80,6 +83,8 @@ class Operators:
             for each in tables.domains
             if isinstance(each, ty.Sort | ty.Order | ty.Quorum) or (isinstance(each, ty.Range) and each in numbers)
         ]
+        generated = {ty.Sort(each.receiver) for each in self.spec.called_procedures if each.receiver and not each.role}
+        self.variables = [each for each in self.variables if each not in generated]
         self.quorums: dict[ty.Type, ir.ConstantDecl] = {}
         for each in find_assumed_quorums(self.spec):
             self.quorums.setdefault(ty.Set(each.of), each.constant)
@@ -97,6 +102,8 @@ class Operators:
         for each in declared:
             if each.name in self._tables.roots and not any(isinstance(t, ty.Message) for t in ty.types_in(each.type)):
                 yield from self._path_operators(Operator((), make.read(each), each.type, READ))
+        for keys, test in position_atoms(make):
+            yield self._with_heads(Operator(keys, test.formula, ty.Bool(), POSITION))
         for kind in self.messages:
             message = make.binder(kind)
             yield from self._field_operators(Operator((message,), make.reference(message), kind, FIELD))

@@ -170,6 +170,8 @@ class ClauseGrammar:
 
     def _is_usable(self, operator: Operator) -> bool:
         """Whether the operator has a circuit, and is defined if its guards are true."""
+        if self._gates.spec.processes and not self.can_write(operator.expr):  # such as a position as a value
+            return False
         with suppress(NoTableFormError):
             names = {
                 each.uid: self._unknown_value(each.type, itertools.count(i * MAX_HOLES))
