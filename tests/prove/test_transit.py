@@ -70,10 +70,9 @@ def test_a_mutant_has_a_counterexample_to_induction(case, step, edits):
 
 
 @pytest.mark.parametrize("names", ["n in Node, i in 0..1", "i in 0..1, n in Node"])
-@pytest.mark.parametrize("kind", ["fifo", "reordering"])
-def test_a_forall_whose_choices_can_send_equal_messages_is_refused(kind, names):
+def test_a_forall_whose_choices_can_send_to_one_queue_is_refused(names):
     with pytest.raises(SpecError, match="need each name of this `forall`"):
-        build_full_plan(spec(replaced(text_of("breaking"), ("n in Node", names), ("fifo, breaking", kind))))
+        build_full_plan(spec(replaced(text_of("breaking"), ("n in Node", names), ("fifo, breaking", "fifo"))))
 
 
 FAULTS = {

@@ -119,7 +119,7 @@ OPERATIONS: Mapping[str, Semantics] = {
         ("s2 in subsets(s) minus {{a}}",)),
     "Fold": Semantics("`fold`, `sum`, `[e for x in s]`, `forall x in D: send …`", "a loop",
         "`sum`: an integer with laws; `for`: the item as a function of its position; "
-        "`send`: the one choice that affects a message or a queue",
+        "`send`: the one choice that affects a message or a queue, or else a sum of copies",
         ("(sum x in s where x != a: f[x]) == n", "(sum x in i, y in s: x) == n", "l == [m[x] for x in n..n2]",
             "l2 == [a for x in n..n2]", "l2 == [if x == a then b else x for x in l]"),
         "an item is undefined, or there are more items than positions", ("Q0602", "Q0608")),
@@ -134,7 +134,8 @@ OPERATIONS: Mapping[str, Semantics] = {
     "SentMatch": Semantics("`sent M(x, _)`", "a message has these fields", "a quantifier for each `_`",
         ("sent Note(1) from a", "sent Note(_) from a", "sent Note(n)")),
     "BagWith": Semantics("`send`", "the bag with one more copy", "membership by `or`, and copies plus 1",
-        ("send Coin(n) from a to b", "forall j in 0..n, x in Node where x != a: send Coin(j) from x to b")),
+        ("send Coin(n) from a to b", "forall j in 0..n, x in Node where x != a: send Coin(j) from x to b",
+            "forall j in 0..n, x in Node where x != a: send Coin(j) from a to b")),
     "BagWithAll": Semantics("`send … to each`", "the bag with one more copy of each", "the same for each",
         ("send Coin(n) from a to each x in Node where x != b",)),
     "BagWithout": Semantics("`on`, loss", "the bag with one copy less", "copies minus 1; a member if it had more",

@@ -261,6 +261,17 @@ def translate_forall_send(
     return BagV(lambda m: bag(m).contains(m), lambda m, n: bag(m).times(m, n))
 
 
+def repeating_loops(loop: ir.Fold) -> list[ir.Fold]:
+    """The nested loops of a `forall` whose choices each add one message to a bag, if two of these can be equal."""
+    loops = [loop]
+    while isinstance(inner := loops[-1].body, ir.Fold):
+        loops.append(inner)
+    if not isinstance(inner, ir.BagWith) or not isinstance(inner.message, ir.Construct):
+        return []
+    fields = {field.uid for field in inner.message.fields if isinstance(field, ir.Local)}
+    return [] if all(each.binders[0].uid in fields for each in loops) else loops
+
+
 def _field_of_bound_name(signature: Signature, loop: ir.Fold) -> str:
     """The field of the message that is the bound name. Raises NotInLogic if this name or a later one has none."""
     if isinstance(loop.body, ir.Fold):
