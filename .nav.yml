@@ -48,6 +48,7 @@ nav:
       - docs/*.md
   - Appendix:
       - docs/histories.md
+      - docs/case-studies/arq.md
       - docs/case-studies/pysyncobj.md
       - docs/case-studies/zookeeper.md
   - Errors:

@@ -66,7 +66,7 @@ jobs:
         with:
           go-version: stable # for the manual's example with testing/synctest
           cache: false
-      - run: sudo apt-get update -qq && sudo apt-get install -y -qq clang spin vim
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq clang redis-server spin vim
       - name: Download today's TLC and Community Modules # a failure then shows that the pinned ones are out of date
         if: env.QUORATE_THOROUGH
         working-directory: ${{ runner.temp }}

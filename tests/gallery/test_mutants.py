@@ -127,6 +127,8 @@ GUARDS_WITHOUT_MUTANT = {
     # An event can be published twice, and a saga can repeat its compensation.
     "outbox": {"require o not in orders"},
     "saga": {"require status == charging"},
+    # A producer has one job, and only a key that exists can expire.
+    "arq": {"require not started", "require job != none"},
     # A delete is always safe.
     "cache_invalidation": {"require s.phase == updated"},
     "ricart_agrawala": {"require m.from != self", "require inside"},

@@ -167,7 +167,7 @@ def test_wrong_spec_is_violated_in_every_instance(path: Path) -> None:
         assert any(isinstance(expected, ir.ExpectViolated) and expected.steps for expected in decl.expected)
 
 
-RACES = {"idempotent_handler", "leader_election", "procrastinate", "state_lock"}
+RACES = {"arq", "idempotent_handler", "leader_election", "procrastinate", "state_lock"}
 """Services that follow the source of a program to show a race. They give up after some faults, so they claim no
 liveness."""
 
