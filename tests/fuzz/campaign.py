@@ -61,6 +61,7 @@ from tests.fuzz.mapping_specs import mappings_text
 from tests.fuzz.mutated_specs import mutated_text
 from tests.fuzz.network_specs import networks_text
 from tests.fuzz.partial_specs import arguments_text, extremes_text
+from tests.fuzz.process_specs import processes_text
 from tests.fuzz.protocol_specs import bounded_text, protocol_text
 from tests.fuzz.queue_specs import queues_text
 from tests.fuzz.range_specs import ranges_text
@@ -268,6 +269,14 @@ UNBOUNDED: Mapping[Check, int] = {
     inference.repairs_hold: 13,
     unexpanded.unexpanded_code_agrees: 11,
 }
+PROCESSES: Mapping[Check, int] = {
+    safety.compiled_code_agrees: 1,
+    reduction.reductions_agree: 1,
+    safety.steps_agree: 3,
+    safety.proofs_hold: 5,
+    export.export_agrees: 5,
+    hunting.hunts_agree: 7,
+}
 
 KINDS = {
     "safety": (spec_text, SAFETY),
@@ -318,6 +327,7 @@ KINDS = {
     "recurrence-pairs": (paired_text, {liveness.fair_runs_agree: 1}),
     "recurrences": (step_formulas_text, {**TEMPORAL, hunted_liveness.hunted_runs_are_fair: 8}),
     "two-states": (two_states_text, TWO_STATES),
+    "processes": (processes_text, PROCESSES),
     "hunted": (hunted_liveness.hunted_text, {hunted_liveness.hunted_runs_are_fair: 1}),
 }
 """For each kind of random specs: the text for a seed and a number, and the checks. A costly check gets only every n-th
