@@ -15,6 +15,7 @@ nav:
       - docs/glossary.md
   - Language:
       - docs/language.md
+      - docs/language/processes.md
       - docs/language/types.md
       - docs/language/expressions.md
       - docs/language/steps.md

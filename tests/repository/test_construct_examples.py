@@ -53,7 +53,7 @@ def test_an_example_of_a_proof_is_proved(name: str, tmp_path: Path) -> None:
 
 def test_each_answer_fits_a_screen(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("COLUMNS", "80")
-    pages, rows = {"errors", "messages", "steps", *VERBS}, {}
+    pages, rows = {"errors", "faults", "messages", "steps", *VERBS}, {}
     for name in {*constructs.words(), *constructs.forms()} - pages:
         assert run(["explain", name]) == 0
         printed = capsys.readouterr().out

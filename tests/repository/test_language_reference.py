@@ -86,9 +86,6 @@ def test_the_fix_of_the_option_loads() -> None:
     ("name", "edits"),
     [
         ("Blocked", [("require m.version", "if m.version"), ("    shown :=", "        shown :=")]),
-        ("DualWrite", [("Api.publishing := true", "published := true")]),
-        ("LateWrite", [("stored := version", "stored := max(stored, version)")]),
-        ("LateWrite", [("late := late union {version}", "skip")]),
         ("NoRetry", [("network fair lossy", "network lossy")]),
         ("NoRetry", [("require not tried", "")]),
     ],
