@@ -6,6 +6,7 @@ from dataclasses import field, replace
 from typing import TYPE_CHECKING, Any
 
 from quorate.check.steering.saved_runs import SavedRun, run_from_trace
+from quorate.check.steps.thread_patterns import split_joined_steps
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_document
 from quorate.cli.output.progress import SearchProgress
@@ -129,7 +130,8 @@ class Commands:
                 steps = self.session.steps()
                 self._take_step(steps[_parse_number(line, 1, len(steps), "enabled step") - 1])
             elif line:
-                self._step_or_value(line)
+                for text in split_joined_steps(line):
+                    self._step_or_value(text)
         return word != "quit"
 
     # --- steps --------------------------------------------------------------------------------------

@@ -11,7 +11,8 @@ from itertools import islice
 from quorate.check.steering.saved_runs import SavedRun, replay_run
 from quorate.check.steering.waypoints import unrecorded_sent_errors
 from quorate.check.steps.names import actions_named
-from quorate.check.steps.why import StepReasons, explain_action
+from quorate.check.steps.thread_patterns import EventPattern, UnknownPart, resolve_thread_steps
+from quorate.check.steps.why import StepReasons, explain_action, explain_thread_steps
 from quorate.conform.stepping.single_step import Driver
 from quorate.debugger.until import search_nearest
 from quorate.debugger.walk import DisabledSteps, NamedStep, Walk, command_error
@@ -19,6 +20,7 @@ from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import EvaluationError, guard_recursion
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, EnabledStep, FailedStep, Interpreter, State
+from quorate.interpret.process_events import is_of_process, written_step_names
 from quorate.interpret.replay import TraceWriter, trace_of_steps
 from quorate.interpret.spans import span_place
 from quorate.interpret.watching import Watcher, property_named
@@ -28,6 +30,7 @@ from quorate.language import types as ty
 from quorate.language.load import make_expression_reader
 from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.pipelines import prepare_for_stepping
+from quorate.report.text.trace import event_text
 from quorate.search.answer import Answer
 from quorate.search.problem import first_state
 from quorate.search.progress import Progress
@@ -66,8 +69,10 @@ class Session(Walk[EnabledStep]):
         """The names that commands and expressions can contain."""
         spec = self.spec
         types = (*spec.sorts, *spec.orders, *spec.records, *spec.messages)
-        declared = (*types, *spec.variables, *spec.constants, *spec.definitions, *spec.actions)
-        return frozenset(word for each in declared for word in each.name.replace(".", " ").split())
+        declared = (*types, *spec.variables, *spec.constants, *spec.definitions)
+        actions = (each for each in spec.actions if not is_of_process(spec, each))
+        names = *(each.name for each in (*declared, *actions)), *(written_step_names(spec) if spec.processes else ())
+        return frozenset(word for name in names for word in name.replace(".", " ").split())
 
     @property
     def trace(self) -> Trace:
@@ -114,7 +119,23 @@ class Session(Walk[EnabledStep]):
 
     def is_step(self, text: str) -> bool:
         """Whether the text names steps of the spec, enabled or not."""
-        return bool(actions_named(self._interpreter.spec, text))
+        return bool(actions_named(self._interpreter.spec, text) or self._thread_patterns(text))
+
+    def steps_named(self, text: str) -> tuple[NamedStep[EnabledStep], ...]:
+        if not (patterns := self._thread_patterns(text)):
+            return super().steps_named(text)
+        events = ((step, step.shown.process) for step in self.steps() if step.taken.action in patterns)
+        fitting = [step for step, event in events if event is not None and patterns[step.taken.action].fits(event)]
+        equal = [step for step in fitting if text in (step.name, event_text(step.shown, "scenario"))]
+        return tuple(equal or fitting)
+
+    def _thread_patterns(self, text: str) -> dict[int, EventPattern]:
+        try:
+            return resolve_thread_steps(self._interpreter.instance, text)
+        except UnknownPart as error:
+            if actions_named(self._interpreter.spec, text):
+                return {}
+            raise command_error(error.message, error.hint) from None
 
     def restart(self, number: int) -> None:
         """Begin a new run in the initial state with this number, from 1."""
@@ -150,14 +171,24 @@ class Session(Walk[EnabledStep]):
         """
         self._require_steps()
         driver, state = Driver(self._interpreter.instance), self._state
+        if patterns := self._thread_patterns(text):
+            return (explain_thread_steps(driver, state, patterns, text),)
         if text:
             actions = actions_named(driver.spec, text)
             if not actions:
-                names = ", ".join(f"`{action.label}`" for action in driver.spec.actions[:8])
+                labels = (
+                    written_step_names(driver.spec) if driver.spec.processes else [x.label for x in driver.spec.actions]
+                )
+                names = ", ".join(f"`{label}`" for label in labels[:8])
                 raise command_error(f"`{text}` does not name a step", f"the steps are {names}")
             return _valid_results(lambda action: explain_action(driver, state, action, text), actions)
         enabled = {step.taken.action for step in self.steps()}
-        return tuple(explain_action(driver, state, i) for i in range(len(driver.spec.actions)) if i not in enabled)
+        idle = [(i, is_of_process(driver.spec, each)) for i, each in enumerate(driver.spec.actions) if i not in enabled]
+        of_threads = (
+            explain_thread_steps(driver, state, {i: EventPattern()}) for i, is_generated in idle if is_generated
+        )
+        others = (explain_action(driver, state, i) for i, is_generated in idle if not is_generated)
+        return *others, *(each for each in of_threads if each.obstacles)
 
     def properties(self) -> tuple[PropertyResult, ...]:
         """The results of all invariants and lemmas in the current state, and of `step` properties for the last step."""

@@ -42,6 +42,11 @@ def late_procedure(spec: ir.Spec, message: str | None) -> ir.CalledProcedure | N
     return next((each for each in spec.called_procedures if message in each.messages), None)
 
 
+def is_of_process(spec: ir.Spec, action: ir.ActionDecl) -> bool:
+    """Return whether an action is a step of a thread, or runs or loses a late request."""
+    return action.process_step is not None or late_procedure(spec, action.message) is not None
+
+
 def called_procedure(spec: ir.Spec, name: str | None) -> ir.CalledProcedure | None:
     return next((each for each in spec.called_procedures if each.name == name), None)
 
@@ -60,6 +65,27 @@ def counted_name(spec: ir.Spec, action: ir.ActionDecl) -> str:
         return action.family_name
     position = process.positions[step.position]
     return f"{process.qualified}:{span_place(position.span).line} {position.procedure or 'wait'}"
+
+
+def step_title(spec: ir.Spec, action: ir.ActionDecl) -> str:
+    """Return the name of an action in the words of a run, but for no node: `Node.pay:15 charge times out`."""
+    if (called := late_procedure(spec, action.message)) is not None:
+        return f"late {called.name}" + " is lost" * (action.kind == "lose")
+    if (step := action.process_step) is None or (process := process_of(spec, action)) is None:
+        return action.qualified
+    position = process.positions[step.position]
+    call = (position.procedure or "wait").rpartition(".")[2]
+    timeout = f"{call} times out" + " after it has run" * (position.kind == "done")
+    deed = {"start": "starts", "procedure": call, "reply": f"{call} returns", "resume": "continues"}.get(step.kind)
+    fault = {"crash": " and crashes", "stop": " and stops"}.get(action.kind, "")
+    return f"{process.qualified}:{span_place(position.span).line} {deed or timeout}{fault}"
+
+
+def written_step_names(spec: ir.Spec) -> list[str]:
+    """Return the names that the spec has given to its steps, with one for each process and called procedure."""
+    own = (each for each in spec.actions if each.kind in ("action", "timeout", "on") and not is_of_process(spec, each))
+    names = *(each.label for each in own), *(each.name for each in spec.processes)
+    return [*dict.fromkeys((*names, *map(short_name, spec.called_procedures)))]
 
 
 def written_name(action: ir.ActionDecl) -> str:
@@ -190,12 +216,12 @@ class ProcessEvents:
         if (called := called_procedure(self._spec, position.procedure)) is None:
             return None
         if position.kind != "call" or self.position_of(process, keys) != number:
-            return Request(short_name(called))
+            return Request(short_name(called), called.role)
         names = {binder.uid: key for binder, key in zip(process.parameters, keys, strict=True)}
         callee = None if position.callee is None else show(self._evaluate(position.callee, names))
         pairs = zip(called.parameters, position.arguments, strict=True)
         arguments = tuple((binder.name, self._evaluate(argument, names)) for binder, argument in pairs)
-        return Request(short_name(called), callee, arguments)
+        return Request(short_name(called), called.role, callee, arguments)
 
     def _evaluate(self, expr: ir.Expr, names: Env) -> ShownValue:
         cache = _rewritten.setdefault(self._interpreter, {})
@@ -255,4 +281,4 @@ def _request_in(called: ir.CalledProcedure, message: RecordValue) -> Request:
     arguments = tuple(
         (binder.name, value) for binder, (_, value) in zip(called.parameters, message.fields, strict=False)
     )
-    return Request(short_name(called), called.role and show(message.fields[-1][1]), arguments)
+    return Request(short_name(called), called.role, called.role and show(message.fields[-1][1]), arguments)

@@ -13,6 +13,7 @@ from quorate.interpret.display import to_value
 from quorate.interpret.evaluate import OLD
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import FailedStep, Interpreter, State
+from quorate.interpret.process_events import written_name
 from quorate.interpret.reads import bindings as bindings
 from quorate.interpret.reads import deciding_parts
 from quorate.interpret.spans import span_place, span_text
@@ -155,7 +156,7 @@ def _error_with_step(interpreter: Interpreter, state: State, failed: FailedStep)
     """The error, with the step that raised it in its message."""
     domains, error = interpreter.domains(state), failed.error
     chosen = ", ".join(f"{b.name} = {show(to_value(domains, b.type, value))}" for b, value in failed.choices)
-    where = f"`{interpreter.spec.actions[failed.action].qualified}`" + (f" with {chosen}" if chosen else "")
+    where = f"`{written_name(interpreter.spec.actions[failed.action])}`" + (f" with {chosen}" if chosen else "")
     return EvaluationError(error.code, f"{error.message} (in {where})", error.span, error.kind)
 
 

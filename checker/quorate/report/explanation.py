@@ -11,12 +11,14 @@ from heapq import nlargest
 from quorate.report.arrivals import arrival_marks
 from quorate.report.text.state_changes import brief_text, selector_text
 from quorate.report.text.style import printable
+from quorate.report.text.threads import thread_value_text
 from quorate.report.text.trace import (
     DEFAULT_VIEW,
     View,
     event_text,
     message_text,
     sent_message_texts,
+    shown_variables,
     variable_change_texts,
 )
 from quorate.support.frozen import frozen
@@ -131,6 +133,8 @@ class _Explainer:
             if keys and isinstance(keys[0], RecordValue):
                 return EndValue(self._clip_text(f"sent {message_text(keys[0])}"), since)
             return None
+        if variable.thread is not None and len(keys) >= variable.thread.depth:
+            return EndValue(self._clip_text(thread_value_text(variable.thread, keys, value)), since)
         name = variable.full_name
         if variable.role is not None and keys:
             name, keys = f"{show(keys[0])}.{variable.short_name}", keys[1:]
@@ -157,7 +161,7 @@ class _Explainer:
             yield KeyStep(n, event_text(step), tuple(effects), marked.get(n, ""), decides)
 
     def _visible_variables(self) -> list[int]:
-        return [i for i, variable in enumerate(self._trace.variables) if self._view.shows(variable)]
+        return [*shown_variables(self._trace, self._view)]
 
     # --- nodes --------------------------------------------------------------------------------------
 
@@ -166,7 +170,7 @@ class _Explainer:
         variables, first, last = self._trace.variables, self._trace.states[0], self._trace.states[-1]
         fields: dict[str, list[int]] = defaultdict(list)
         for i in dict.fromkeys((*self._changes, *(i for i in self._visible_variables() if first[i] != last[i]))):
-            if (role := variables[i].role) is not None and not variables[i].network:
+            if (role := variables[i].role) is not None and not (variables[i].network or variables[i].thread):
                 fields[role].append(i)
         read = {part.keys[0] for part in self._parts if part.keys}
         for role, numbers in [each for each in fields.items() if each[1][0] in self._changes] or fields.items():

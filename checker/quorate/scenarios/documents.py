@@ -9,15 +9,18 @@ from quorate.conform.read.events import Json
 from quorate.conform.resolve.actions import message_parameter
 from quorate.conform.stepping.single_step import Driver, TakenStep
 from quorate.conform.stepping.trace_values import InvalidValue, default_value
-from quorate.interpret.display import element_name
+from quorate.interpret.display import element_name, from_value
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import State
+from quorate.interpret.process_events import describe_thread_variables, late_procedure, process_of, short_name
 from quorate.interpret.replay import TraceWriter, keeps_connections
 from quorate.language import types as ty
 from quorate.scenarios.generation import Scenarios, Suite
 from quorate.scenarios.path_labels import PathLabels
 from quorate.scenarios.runs import CoverageGoal
 from quorate.scenarios.steps import Scenario
+from quorate.verdict import ShownValue
+from quorate.verdict.threads import ProcessEvent, Request
 
 _Goals = Sequence[CoverageGoal]
 
@@ -58,6 +61,10 @@ class _ScenarioWriter:
 
     def __init__(self, driver: Driver, labels: PathLabels) -> None:
         self.driver, self.spec, self.labels = driver, driver.spec, labels
+        threads = describe_thread_variables(self.spec)
+        hidden = {name for name, data in threads.items() if data.kind != "variable"}
+        kinds = "state", "durable", "volatile"
+        self._shown = [(i, v) for i, v in enumerate(self.spec.variables) if v.kind in kinds and v.name not in hidden]
 
     def nodes(self) -> Json:
         """The elements of each sort and order, as the header of a trace lists them."""
@@ -82,11 +89,8 @@ class _ScenarioWriter:
 
     def _state(self, state: State) -> Json:
         """The variables by name. Fields of a role are maps from nodes to values."""
-        domains, found = self.driver.domains(state), {}
-        for i, variable in enumerate(self.spec.variables):
-            if variable.kind in ("state", "durable", "volatile"):
-                found[variable.name] = trace_value(domains, variable.type, state[i])
-        return found
+        domains = self.driver.domains(state)
+        return {variable.name: trace_value(domains, variable.type, state[i]) for i, variable in self._shown}
 
     def _step(self, before: State, done: TakenStep) -> Json:
         domains, action = self.driver.domains(before), self.spec.actions[done.taken.action]
@@ -104,11 +108,53 @@ class _ScenarioWriter:
             del choices[-1]  # the message is in `sent`
         if choices:
             step["args"] = {binder.name: trace_value(domains, binder.type, value) for binder, value in choices}
+        event = TraceWriter(self.driver, before).show_step(before, done.taken).process if self.spec.processes else None
+        if event is not None:
+            step = self._process_step(before, done, event, step.get("node"))
         if path := self.labels.label(action.qualified, done.branches):
             step["path"] = path
-        step["sent"] = [self._message(domains, kind, m) for kind, m in self._sent_messages(before, done)]
+        sent = (each for each in self._sent_messages(before, done) if late_procedure(self.spec, each[0]) is None)
+        step["sent"] = [self._message(domains, kind, m) for kind, m in sent]
         step["after"] = self._fields_after(before, done.taken.state, action.role, node)
         return step
+
+    def _process_step(self, before: State, done: TakenStep, event: ProcessEvent, node: Json) -> dict[str, Json]:
+        """The members that name a step of a process, and its call."""
+        domains, action = self.driver.domains(before), self.spec.actions[done.taken.action]
+        process, choices = process_of(self.spec, action), done.taken.choices
+        late = late_procedure(self.spec, action.message)
+        name = short_name(late) if late else action.family_name.rpartition(".")[2]
+        step: dict[str, Json] = {"action": f"lose {name}" if event.kind == "lost" else name, "event": event.kind}
+        if process is not None:
+            values = {x.name: trace_value(domains, x.type, value) for x, value in choices[: len(process.parameters)]}
+            node, *_ = values.values()
+            step["thread"] = {"process": process.name, "args": dict([*values.items()][1:]), "line": event.line}
+        if node is not None and (late is None or late.role is not None):
+            step = {"node": node, **step}
+        if event.request is not None:
+            step["call"] = self._call(domains, event.request, event.result)
+        picks = (each for each in choices[len(action.parameters) :] if each[0].name in dict(event.choices))
+        if args := {binder.name: trace_value(domains, binder.type, value) for binder, value in picks}:
+            step["args"] = args
+        if event.late:
+            step["late"] = [self._call(domains, each.request) for each in event.late]
+        return step
+
+    def _call(self, domains: Domains, request: Request, result: Sequence[ShownValue] = ()) -> Json:
+        called = next(each for each in self.spec.called_procedures if each.name == request.qualified)
+
+        def value(type_: ty.Type, shown: ShownValue) -> Json:
+            type_ = ty.erase_ranges(type_)
+            return trace_value(domains, type_, from_value(domains, type_, shown))
+
+        call: dict[str, Json] = {"procedure": request.procedure}
+        if request.callee is not None:
+            call["node"] = request.callee
+        if request.arguments is not None:
+            call["args"] = {x.name: value(x.type, dict(request.arguments)[x.name]) for x in called.parameters}
+        if called.result is not None and result:
+            call["result"] = value(called.result, result[0])
+        return call
 
     def _sent_messages(self, before: State, done: TakenStep) -> Iterator[tuple[str, Value]]:
         """The messages that a step sends, in the order of its statements, and a broadcast in that of the nodes."""
@@ -139,9 +185,7 @@ class _ScenarioWriter:
     def _fields_after(self, before: State, after: State, role: str | None, node: int | None) -> Json:
         """All fields of the node, and all other changes."""
         domains, found = self.driver.domains(after), {}
-        for i, variable in enumerate(self.spec.variables):
-            if variable.kind not in ("state", "durable", "volatile"):
-                continue
+        for i, variable in self._shown:
             if variable.role is None or not isinstance(variable.type, ty.Map):
                 if before[i] != after[i]:
                     found[variable.name] = trace_value(domains, variable.type, after[i])

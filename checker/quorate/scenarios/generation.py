@@ -80,7 +80,7 @@ def generate(
         cut = cause_of(stop)
     runs = [_with_action_goals(run, covered) for run in search.runs]
     reached = {goal for run in runs for goal in run.covers}
-    wanted = (*(CoverageGoal("action", name) for name in labels.actions), *goals.ways)
+    wanted = (*(CoverageGoal("action", name) for name in dict.fromkeys(map(labels.title, labels.actions))), *goals.ways)
     missed = (goal for goal in wanted if goal.kind not in OPTIONAL_KINDS and goal not in covered | reached)
     scenarios = merge_prefixes([*runs, *filter(None, written.values())], choices_of)
     unfit = tuple(goal for goal, run in written.items() if run is None)
@@ -222,7 +222,7 @@ def _prover_path_names(spec: ir.Spec) -> dict[CoverageGoal, set[tuple[str, str]]
     """The prover's names for the paths of each path or action. It also has branches that only update ghost state."""
     labels, found = PathLabels(spec), dict[CoverageGoal, set[tuple[str, str]]]()
     for action in spec.actions:
-        found[whole := CoverageGoal("action", action.qualified)] = set()
+        found.setdefault(whole := CoverageGoal("action", labels.title(action.qualified)), set())
         for path in control_paths_of(spec, action):
             goal = CoverageGoal("path", labels.path(action.qualified, path.branches))
             for each in (goal, whole):

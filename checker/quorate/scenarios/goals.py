@@ -125,7 +125,9 @@ class Goals:
             for i, item in enumerate(items):
                 if isinstance(item, cp.Guard) and item.span in branches:
                     for text, formula in self._only_false_conjuncts(item.condition):
-                        goal = CoverageGoal("condition", f"{action.qualified}: only `{text}` is false")
+                        goal = CoverageGoal(
+                            "condition", f"{self._labels.title(action.qualified)}: only `{text}` is false"
+                        )
                         yield goal, (*items[:i], replace(item, condition=formula), *items[i + 1 :])
                     yield from self._case_goals(name, items[:i], item, items[i + 1 :], effect)
 
@@ -177,7 +179,9 @@ class Goals:
         for path, items in self._paths(action, (*same_node, *guards, *allowed)):
             for variable, change in self._field_changes(path).items():
                 if variable.kind == "durable" and variable.role == action.role:
-                    goal = CoverageGoal("crash", f"after {action.qualified} changes {variable.short_name}")
+                    goal = CoverageGoal(
+                        "crash", f"after {self._labels.title(action.qualified)} changes {variable.short_name}"
+                    )
                     yield goal, (*items, cp.Guard(change, action.span))
 
     def _field_changes(self, path: cp.Path) -> dict[ir.VariableDecl, ir.Expr]:

@@ -30,11 +30,16 @@ class Thread:
 
 @frozen
 class Request:
-    """A call of a procedure, which is global if it has no `callee`. The `arguments` are unknown once it has run."""
+    """A call of a procedure, which is global if it has no `role`. Once it has run, it has no callee and arguments."""
 
     procedure: str
+    role: str | None = None
     callee: str | None = None
     arguments: tuple[tuple[str, ShownValue], ...] | None = None
+
+    @property
+    def qualified(self) -> str:
+        return self.procedure if self.role is None else f"{self.role}.{self.procedure}"
 
 
 @frozen

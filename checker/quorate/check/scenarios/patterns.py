@@ -6,14 +6,25 @@ one action, and each node and argument in it must give a value of the instance t
 
 import re
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
+from dataclasses import replace
 
-from quorate.check.scenarios.printed_values import printed, read_printed
 from quorate.check.steps.names import parse_argument, split_outside_brackets
+from quorate.check.steps.printed_values import printed, read_printed
+from quorate.check.steps.thread_patterns import (
+    CallPattern,
+    EventPattern,
+    UnknownPart,
+    list_names,
+    resolve_thread_steps,
+    split_late_requests,
+)
 from quorate.interpret.domains import Domains
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import CutStep, EnabledStep, FailedStep, Interpreter, State
+from quorate.interpret.process_events import is_of_process, written_step_names
+from quorate.interpret.replay import TraceWriter
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.syntax import tree as s
@@ -44,20 +55,28 @@ class StepPattern:
     """The steps that a line names. It has one action, except that the lies of a node all have the same name.
 
     `slots` has the `printed` values of parameters, and `picks` those of each name that the step picks, in order.
+    A step of a process can have several actions. `events` has a pattern for each, and for a crash with late requests.
     """
 
     text: str
     actions: tuple[int, ...]
     slots: Mapping[_Slot, str]
     picks: Mapping[str, Sequence[str]]
+    events: Mapping[int, EventPattern] | None = None
 
     def attempts(self, interpreter: Interpreter, state: State) -> list[Attempt]:
         """The steps from a state that fit. One that a bound or an error stops fits if its choices so far do."""
         machine = interpreter.machine(state)
         steps = (step for number in self.actions for step in machine.labelled_steps(state, number))
-        return [
-            step for step in steps if self._has_slots(step, machine.domains) and self._has_picks(step, machine.domains)
-        ]
+        fitting = (x for x in steps if self._has_slots(x, machine.domains) and self._has_picks(x, machine.domains))
+        return [step for step in fitting if self._has_event(step, interpreter, state)]
+
+    def _has_event(self, step: Attempt, interpreter: Interpreter, state: State) -> bool:
+        if self.events is None or len(step.choices) < len(interpreter.spec.actions[step.action].parameters):
+            return True
+        taken = step if isinstance(step, EnabledStep) else EnabledStep(step.action, step.choices + step.picks, state)
+        event = TraceWriter(interpreter, state).show_step(state, taken).process
+        return taken is not step if event is None else self.events[step.action].fits(event, is_complete=taken is step)
 
     def _has_slots(self, step: Attempt, domains: Domains) -> bool:
         chosen = ((slot, step.choices[slot.parameter][1]) for slot in self.slots if slot.parameter < len(step.choices))
@@ -79,7 +98,25 @@ class StepPattern:
 
 def resolve_line(instance: Instance, line: s.StepLine) -> StepPattern:
     """Raises SpecError (Q0514) unless the line names one action, and values that its choices can have."""
-    return _Resolver(instance, line).resolve()
+    text, events, late = " ".join(line.step.split()), dict[int, EventPattern](), list[CallPattern]()
+    head, misspelt = text, None
+    try:
+        head, late = split_late_requests(instance, text)
+        events = resolve_thread_steps(instance, text)
+    except UnknownPart as error:
+        misspelt = SpecError([Diagnostic("Q0514", error.message, line.span, error.hint)])
+    try:
+        pattern = _Resolver(instance, replace(line, step=head)).resolve()
+    except SpecError as error:
+        if not events:
+            raise misspelt or error from None
+        return StepPattern(text, tuple(events), {}, {}, events)
+    if events:
+        message = f"`{text}` can mean `{instance.spec.actions[pattern.actions[0]].qualified}` or a step of a process"
+        raise SpecError([Diagnostic("Q0514", message, line.span, "begin it with the node, or rename one of them")])
+    return (
+        replace(pattern, text=text, events=dict.fromkeys(pattern.actions, EventPattern(late=late))) if late else pattern
+    )
 
 
 class _Resolver:
@@ -108,7 +145,8 @@ class _Resolver:
     def _matching_actions(self) -> dict[int, dict[str, str]]:
         """The numbers of the actions with the name of the line, each with the parts that the line has of its form."""
         actions = self._spec.actions
-        matches = {i: m for i, action in enumerate(actions) if (m := re.fullmatch(_form(action), self._text))}
+        written = ((i, action) for i, action in enumerate(actions) if not is_of_process(self._spec, action))
+        matches = {i: m for i, action in written if (m := re.fullmatch(_form(action), self._text))}
         found: dict[int, dict[str, str]] = {}
         errors = []
         for number, match in matches.items():
@@ -124,8 +162,8 @@ class _Resolver:
         found = {number: parts for number, parts in found.items() if actions[number].role is None} or found
         names = {(actions[i].role, "lie") if actions[i].kind == "lie" else i: self._example(actions[i]) for i in found}
         if len(names) > 1:
-            hint = f"write one of {_listed(names.values())}"
-            raise self._error(f"`{self._text}` can mean {_listed(actions[i].qualified for i in found)}", hint)
+            hint = f"write one of {list_names(names.values())}"
+            raise self._error(f"`{self._text}` can mean {list_names(actions[i].qualified for i in found)}", hint)
         return found
 
     def _example(self, action: ir.ActionDecl) -> str:
@@ -135,7 +173,7 @@ class _Resolver:
         return f"{printed(self._domains[0], node, 0)} {self._text}"
 
     def _unknown_step_error(self) -> SpecError:
-        labels = list(dict.fromkeys(action.label for action in self._spec.actions if action.kind in _OWN_KINDS))
+        labels = written_step_names(self._spec)
         known = [
             "blocked",
             "assert",
@@ -147,7 +185,7 @@ class _Resolver:
         ]
         words = sorted(re.findall(r"\w+", self._text.partition("(")[0]), key=len, reverse=True)
         near = (did_you_mean(word, known) for word in words if word not in known)
-        hint = f"write it as reports print it; the actions are {_listed(labels)}; a condition begins with `assert`"
+        hint = f"write it as reports print it; the actions are {list_names(labels)}; a condition begins with `assert`"
         if self._text.startswith("partition"):
             hint = "name the nodes of one side: `partition: n0, n1 | all others`"
         return self._error(f"`{self._text}` does not name a step", next(filter(None, near), hint))
@@ -168,7 +206,7 @@ class _Resolver:
             if not (value := self._value(type_, parts[name])):
                 nodes = (printed(self._domains[0], type_, i) for i in range(self._domains[0].size(type_)))
                 message = f"`{parts[name]}` is not a node for `{action.label}` in this instance"
-                raise self._error(message, f"it can be {_listed(nodes)}")
+                raise self._error(message, f"it can be {list_names(nodes)}")
             found[slots[name]] = value
         return found
 
@@ -208,7 +246,7 @@ class _Resolver:
                 picks.setdefault(label, []).append(self._required_value(label, types, value))
             else:
                 message = f"`{action.label}` has no {'further ' * (label in names)}argument `{label or value}`"
-                raise self._error(message, f"here it has {_listed(names) or 'none'}")
+                raise self._error(message, f"here it has {list_names(names) or 'none'}")
 
     def _message_slots(self, action: ir.ActionDecl) -> list[_Slot]:
         if not (action.takes_message or action.sends_queued_message):
@@ -294,8 +332,3 @@ def _label(binder: ir.Binder) -> str:
 def _type_of(binder: ir.Binder) -> ty.Type:
     """A set such as `small union {9}` can have numbers outside the range of its type."""
     return ty.Int() if binder.domain is not None and isinstance(binder.type, ty.Range) else binder.type
-
-
-def _listed(names: Iterable[str]) -> str:
-    quoted = [f"`{name}`" for name in names]
-    return ", ".join(quoted[:8]) + ", …" * (len(quoted) > 8)

@@ -14,13 +14,15 @@ from itertools import islice
 from quorate.bounds import EndOf
 from quorate.check.beyond.instances import LargerSettings, Settings, setting_words
 from quorate.check.scenarios.patterns import StepPattern, resolve_line
-from quorate.check.steps.why import explain_action
+from quorate.check.steps.thread_patterns import split_joined_steps
+from quorate.check.steps.why import explain_action, explain_thread_steps
 from quorate.conform.stepping.obstacles import receives_from_queue
 from quorate.conform.stepping.single_step import Driver
 from quorate.hunt.growing import AllowedSizes
 from quorate.interpret.evaluation_errors import EvaluationError, guard_recursion
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, EnabledStep, FailedStep, Interpreter, State
+from quorate.interpret.process_events import is_of_process
 from quorate.interpret.replay import trace_of_steps
 from quorate.interpret.runs import Run
 from quorate.interpret.spans import span_place
@@ -72,6 +74,15 @@ def _unknown(scenario: s.ScenarioBlock, message: str) -> PropertyResult:
     )
 
 
+def _single_lines(scenario: s.ScenarioBlock) -> Iterator[s.StepLine | s.AssertLine]:
+    """Yield the lines, with two for one that has a procedure and its reply. `blocked` is about the first of these."""
+    for line in scenario.lines:
+        if isinstance(line, s.StepLine):
+            yield from (replace(line, step=x) for x in split_joined_steps(line.step)[: 1 if line.is_blocked else None])
+        else:
+            yield line
+
+
 class _NotPassed(Exception):
     """A line fails at the end of a run. Without a run, the line cannot be decided."""
 
@@ -103,7 +114,7 @@ class _Runner:
     def first_trace(self, scenario: s.ScenarioBlock) -> Trace | None:
         runs = {start: Run(start) for start in islice(self._interpreter.initial(), MAX_STATES)}
         try:
-            for line in scenario.lines:
+            for line in _single_lines(scenario):
                 if isinstance(line, s.StepLine) and not line.is_blocked:
                     runs, _ = self._take_step(resolve_line(self._interpreter.instance, line), runs, "")
         except _NotPassed, SpecError:
@@ -136,7 +147,8 @@ class _Runner:
 
     def _run(self, scenario: s.ScenarioBlock) -> PropertyResult:
         instance = self._interpreter.instance
-        patterns = {line: resolve_line(instance, line) for line in scenario.lines if isinstance(line, s.StepLine)}
+        lines = [*_single_lines(scenario)]
+        patterns = {line: resolve_line(instance, line) for line in lines if isinstance(line, s.StepLine)}
         if (starts := self._interpreter.initial_if_few(MAX_STATES)) is None:
             return _unknown(
                 scenario, f"the instance has more than {MAX_STATES:,} initial states; give its constants values"
@@ -146,7 +158,7 @@ class _Runner:
         if (beyond := self._interpreter.cut_interpreter) and next(beyond.initial(), None):
             missing = "a constraint of the instance excludes an initial state"
         blocked = list[str]()
-        for line in scenario.lines:
+        for line in lines:
             is_step = isinstance(line, s.StepLine) and not line.is_blocked
             try:
                 if isinstance(line, s.AssertLine):
@@ -254,6 +266,8 @@ class _Runner:
     def _obstacles(self, pattern: StepPattern, state: State) -> list[Obstacle]:
         driver = Driver(self._interpreter.instance)
         found: list[Obstacle] = []
+        if pattern.events is not None and is_of_process(driver.spec, driver.spec.actions[pattern.actions[0]]):
+            return [*explain_thread_steps(driver, state, pattern.events, pattern.text).obstacles][:_MAX_OBSTACLES]
         for number in pattern.actions:
             with suppress(SpecError):  # the action has no such choice in this state
                 found += explain_action(driver, state, number, pattern.text).obstacles

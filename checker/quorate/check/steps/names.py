@@ -7,6 +7,7 @@ or `propose`, fits all steps that have its words and arguments.
 import re
 from collections.abc import Callable, Iterator, Sequence
 
+from quorate.interpret.process_events import is_of_process
 from quorate.language import ir
 from quorate.report.formats.step_names import event_with_stored_maps, with_node_numbers
 from quorate.report.text.trace import event_text
@@ -40,9 +41,13 @@ def matching_indices(text: str, names: Sequence[str], picks: frozenset[str] = fr
 
 
 def actions_named(spec: ir.Spec, text: str) -> list[int]:
-    """The numbers of the actions whose steps the text can refer to, because it has the words for them."""
+    """The numbers of the actions whose steps the text can refer to, because it has the words for them.
+
+    Those of processes have `thread_patterns` instead.
+    """
     words = parse_step_name(text).words
-    return [i for i, action in enumerate(spec.actions) if _action_words(action) <= words]
+    written = ((i, action) for i, action in enumerate(spec.actions) if not is_of_process(spec, action))
+    return [i for i, action in written if _action_words(action) <= words]
 
 
 @frozen
@@ -69,7 +74,7 @@ def parse_step_name(text: str) -> StepName:
     before = ""
     for piece in split_outside_brackets(step, " "):
         word, _, inner = piece.partition("(")
-        word = word.strip(":,|")
+        word = word.strip(":,|;")
         words.add(f"{before} {word}" if before in _OTHER_NODE else word)
         before = word
         arguments += map(parse_argument, split_outside_brackets(inner.removesuffix(")"), ","))

@@ -1,23 +1,29 @@
 """The reasons why the steps of an action are disabled in a state."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Literal
 
 from quorate.check.steps.names import matching_indices, notation_of
+from quorate.check.steps.thread_patterns import EventPattern
 from quorate.conform.stepping.obstacles import blocked_obstacle
 from quorate.conform.stepping.single_step import BlockedStep, Driver
 from quorate.interpret.closures import Env
 from quorate.interpret.evaluate import PICKS
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import EnabledStep, State
+from quorate.interpret.process_events import ProcessEvents, describe_thread_variables, process_of
 from quorate.interpret.replay import TraceWriter
 from quorate.interpret.witness import bindings
 from quorate.language import ir
 from quorate.language.traverse import walk_parts
+from quorate.report.text.threads import place_text
 from quorate.source import Diagnostic, SpecError
 from quorate.support.frozen import frozen
-from quorate.verdict import Obstacle
+from quorate.verdict import Obstacle, Step
+
+_MAX_REASONS = 3
+_OTHER_STEPS = ir.Origin.ADDRESSED, ir.Origin.OTHER_ENDING  # guards that select between generated steps
 
 
 @frozen
@@ -54,11 +60,54 @@ def explain_action(driver: Driver, state: State, action: int, text: str = "") ->
     return StepReasons(tuple(enabled), _obstacles(driver, possible if possible or enabled else blocked))
 
 
+def explain_thread_steps(
+    driver: Driver, state: State, patterns: Mapping[int, EventPattern], text: str = ""
+) -> StepReasons:
+    """The reasons for the steps of processes that fit the patterns of their actions.
+
+    If no thread is at such a step, the obstacle of the `text` says what the threads can do instead, or where they are.
+    """
+    writer, fitting, others, places = TraceWriter(driver, state), list[_Attempt](), list[str](), list[str]()
+    for number, pattern in patterns.items():
+        steps = _ActionSteps(driver, state, number, "", frozenset(), writer)
+        for choice in bindings(driver, steps.decl.parameters, state, {}):
+            event = steps.show(choice).process
+            if event is None or not pattern.has_thread(event):
+                continue
+            if event.thread is not None and (place := _other_place(driver, state, steps.decl, choice)):
+                places.append(f"{event.thread.name} {place}")
+                continue
+            for attempt in steps.attempts(choice):
+                tried = attempt.step.process if attempt.step else None
+                if tried is not None and pattern.fits(tried, is_complete=attempt.blocked is None):
+                    fitting.append(attempt)
+                elif attempt.blocked is None:
+                    others.append(f"`{attempt.name}` is enabled instead")
+    if enabled := tuple(dict.fromkeys(each.name for each in fitting if each.blocked is None)):
+        return StepReasons(enabled, ())
+    if fitting or not text:
+        real = [each for each in fitting if each.blocked and each.blocked.origin not in _OTHER_STEPS]
+        return StepReasons((), _obstacles(driver, real or fitting))
+    reasons = tuple(dict.fromkeys(others or places))[:_MAX_REASONS] or ("no such request is in transit",)
+    return StepReasons((), (Obstacle(text, "guard", differences=reasons),))
+
+
+def _other_place(driver: Driver, state: State, action: ir.ActionDecl, choice: Env) -> str:
+    """Return where the thread of a step is, or an empty text if the step begins there."""
+    process = process_of(driver.spec, action)
+    assert process is not None and action.process_step is not None
+    keys = [choice[binder.uid] for binder in action.parameters[: len(process.parameters)]]
+    if (position := ProcessEvents(driver, state).position_of(process, keys)) == action.process_step.position:
+        return ""
+    return place_text(describe_thread_variables(driver.spec)[process.variable].pauses[position])
+
+
 @frozen
 class _Attempt:
     """An attempt to take a step. `blocked` is None if the step is enabled."""
 
     name: str
+    step: Step | None
     blocked: BlockedStep | None
 
 
@@ -79,11 +128,18 @@ class _ActionSteps:
 
     def name(self, choice: Env) -> str:
         """The name of a step that may be disabled, with the values that it has picked."""
+        return self._attempt(choice, None).name
+
+    def _attempt(self, choice: Env, blocked: BlockedStep | None) -> _Attempt:
         if any(binder.uid not in choice for binder in self.decl.parameters):
-            return self.decl.qualified
+            return _Attempt(self.decl.qualified, None, blocked)
+        step = self.show(choice)
+        return _Attempt(notation_of(self.text)(step), step, blocked)
+
+    def show(self, choice: Env) -> Step:
         chosen = tuple((binder, choice[binder.uid]) for binder in self.decl.parameters)
         taken = EnabledStep(self.number, chosen + choice.get(PICKS, ()), self.state)
-        return notation_of(self.text)(self.writer.show_step(self.state, taken))
+        return self.writer.show_step(self.state, taken)
 
     def matching_indices(self, names: Sequence[str]) -> Sequence[int]:
         """The indices of the step names that match the user's text."""
@@ -96,10 +152,10 @@ class _ActionSteps:
         found: list[_Attempt] = []
         for result in self.driver.try_action(self.state, self.number, choice):
             if isinstance(result, BlockedStep):
-                found.append(_Attempt(self.name({**result.env, **choice}), result))
+                found.append(self._attempt({**result.env, **choice}, result))
             else:
-                found.append(_Attempt(self.name(choice | {PICKS: result.taken.choices[len(choice) :]}), None))
-        return found or [_Attempt(self.name(choice), BlockedStep(self.number, choice, self.state))]
+                found.append(self._attempt(choice | {PICKS: result.taken.choices[len(choice) :]}, None))
+        return found or [self._attempt(choice, BlockedStep(self.number, choice, self.state))]
 
     def decisive_attempts(self, choice: Env) -> list[_Attempt]:
         """The attempts that succeed, or else the one that came closest to it."""

@@ -97,6 +97,7 @@ class _Slicer:
         self._trace, self._writes = trace, Writes(trace)
         self._read_step = cache(reader.read_step)
         self._last = len(trace.steps)
+        self._positions = {each.name for each in trace.variables if each.thread and each.thread.kind == "position"}
         self._originals = {n: fold.original(n) for fold in find_folds(trace) for n in fold.steps}
         self._senders: dict[RecordValue, list[int]] = defaultdict(list)
         for n, step in enumerate(trace.steps, start=1):
@@ -120,6 +121,8 @@ class _Slicer:
 
     def find_causes(self, n: int) -> Iterable[int]:
         reads, received = self._read_step(n), self._trace.steps[n - 1].received
+        # Each step of a thread reads its position, so all earlier ones would count, whatever they have done.
+        reads = replace(reads, parts=tuple(part for part in reads.parts if part.variable not in self._positions))
         return self._source_steps(replace(reads, messages=(*reads.messages, received)) if received else reads, n - 1)
 
     def _source_steps(self, reads: Reads, state: int) -> Iterator[int]:

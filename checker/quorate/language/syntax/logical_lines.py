@@ -101,6 +101,7 @@ _DIRECTORY = r"(?<![\w./-])(?P<directory>(?:\.\./)*(?:(?!\.\./)[A-Za-z0-9_.-]+/)
 _LEXEME_OR_DIRECTORY = re.compile(f"{_DIRECTORY}|{_LEXEME.pattern}", _LEXEME.flags)
 _NAMES_FILES = re.compile(r"\ufeff?(spec|component|(replace\s+)?refinement)\s+\w+\s+(extends|of)\b")
 _LONGEST_HEAD = 50  # lines
+_SYMBOLS_OF_STEPS = {";": ";", "→": "->"}  # reports print them in the steps of processes
 
 
 @dataclass(slots=True)
@@ -132,12 +133,27 @@ def _lex_row(source: Source, number: int, diagnostics: list[Diagnostic]) -> _Row
         if kind in ("word", "symbol", "directory"):
             row.lexemes.append(Lexeme(cast(LexemeKind, kind), found, span))
             continue
+        if found in _SYMBOLS_OF_STEPS and _is_step_of_scenario(source, number):
+            row.lexemes.append(Lexeme("symbol", _SYMBOLS_OF_STEPS[found], span))
+            continue
         if found not in known and (problem := _lexeme_error(kind, found, span)) is not None:
             row.reported = True
             diagnostics.append(problem)
             known.add(found)
         row.lexemes.append(Lexeme("number" if kind == "number" else "symbol", EQUIVALENTS.get(found, found), span))
     return row
+
+
+def _is_step_of_scenario(source: Source, number: int) -> bool:
+    """Whether the line is in the block of a `scenario`, and is not an assertion."""
+    lines = (source.line(above).partition("#")[0].rstrip() for above in range(number, 0, -1))
+    own = next(lines)
+    head = next((line for line in lines if line and _indentation(line) < _indentation(own)), "")
+    return re.fullmatch(r"\s+scenario\s+\w+", head) is not None and re.match(r"\s*assert\b", own) is None
+
+
+def _indentation(line: str) -> int:
+    return len(line) - len(line.lstrip())
 
 
 def _may_contain_file_paths(source: Source, number: int) -> bool:

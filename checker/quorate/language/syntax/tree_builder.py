@@ -420,7 +420,7 @@ class Builder(Transformer[Any, Any]):
     @all_symbols
     def step_text(self, _span: Span, *parts: Leaf) -> str:
         """The name of a step, whatever blanks and line breaks it is written with."""
-        return re.sub(r"(?<=[(\[{.]) | (?=[)\]}.,:])|(?<=\w) (?=\()", "", " ".join(part.text for part in parts))
+        return re.sub(r"(?<=[(\[{.]) | (?=[)\]}.,:;])|(?<=\w) (?=\()", "", " ".join(part.text for part in parts))
 
     # --- statements ---------------------------------------------------------------------------------
 

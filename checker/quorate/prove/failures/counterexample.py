@@ -262,7 +262,8 @@ def build_induction_failure(
     if reachable is False:  # other quorums may allow a run, also if the step does not use them
         quorums = TraceWriter(found.interpreter, found.before).show_quorums(plan.spec.actions)
         trace = replace(trace, constants=tuple((dict(trace.constants) | dict(quorums)).items()))
-    sizes = tuple((sort.name, str(scope.sizes[sort])) for sort in instance_sorts(plan.spec))
+    generated = {each.receiver for each in plan.spec.called_procedures if each.role is None}
+    sizes = tuple((x.name, str(scope.sizes[x])) for x in instance_sorts(plan.spec) if x.name not in generated)
     restricted = o.named or o.hypotheses is plan.offered  # the latter lack the explicit lemmas
     excluded = min(_excluding_unnamed_properties(plan, o, found), key=o.about.__ne__, default="") if restricted else ""
     return InductionFailure(

@@ -32,8 +32,8 @@ class FactWriter:
         if not isinstance(name, Uninterpreted) or not isinstance(name.owner, SpecVariable):
             return ""
         v = next((v for v in self.spec.variables if v.name == name.owner.name), None)
-        if v is None:
-            return ""
+        if v is None or any(v.name == process.variable for process in self.spec.processes):
+            return ""  # a report says where each thread is
         args = (self.format_element(*argument) for argument in zip(sorts, values, strict=True))
         match v.kind, name.path:
             case "channels", (FieldName(kind), "queued"):
@@ -88,6 +88,15 @@ class _EntryWriter:
             return _negate_unless(f"{v.kind} {self.format_key(ty.Message(v.message))}", self.holds)
         if v.kind == "moved":
             return _negate_unless(f"{next(self.args)}.moved", self.holds)
+        for process, field in (
+            (x, field) for x in self.spec.processes for field in x.fields if field.variable == v.name
+        ):
+            type_, keys = v.type, []
+            while isinstance(type_, ty.Map) and len(keys) < len(process.parameters):
+                keys.append(self.format_key(type_.key))
+                type_ = type_.value
+            arguments = f"({', '.join(keys[1:])})" if keys[1:] else ""
+            return self.format_scalar_inside(f"{keys[0]}.{process.name}{arguments}.{field.name}", type_)
         if v.role is not None and isinstance(v.type, ty.Map):
             return self.format_scalar_inside(f"{next(self.args)}.{v.short_name}", v.type.value)
         return self.format_scalar_inside(v.name, v.type)
@@ -152,5 +161,7 @@ class _EntryWriter:
         """`M(…) from a to b`."""
         decl = next(m for m in self.spec.messages if m.name == kind)
         shown = {name: self.format_key_part(field_type) for name, field_type in decl.layout}
+        if any(kind in each.messages and each.role is None for each in self.spec.called_procedures):
+            del shown["to"]  # the node of a generated role
         ways = "".join(f" {way} {shown[way]}" for way in ("from", "to") if way in shown)
         return f"{kind}({', '.join(shown[name] for name, _ in decl.fields)}){ways}"

@@ -273,7 +273,7 @@ def _failure_json(o: ObligationResult, failure: InductionFailure) -> JsonObject:
     clauses, sizes, given = (
         (failure.clause,) if failure.clause else tuple[Clause, ...](),
         failure.sizes,
-        failure.relevant,
+        proof.given_facts(failure),
     )
     kind, trace = "counterexample" if failure.reachable and is_about_start(o) else "induction", failure.trace
     if (spurious := failure.spurious) is not None:

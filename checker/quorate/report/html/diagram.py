@@ -1,11 +1,11 @@
-"""A trace as a space-time diagram: a lane for each node, time from top to bottom, and an arrow for each message.
+"""A trace as a space-time diagram: a lane for each node or thread, time downwards, and an arrow for each message.
 
 The drawing is divided into one slice for each row of the page, so that each row can be as high as its text. Horizontal
 positions are percentages of the width. Vertical positions are pixels from the top of the slice, or its full height
 (`FULL_HEIGHT`). Slices are independent of one another.
 """
 
-from collections.abc import Hashable, Iterator, Sequence
+from collections.abc import Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import groupby
 from typing import Literal
@@ -13,10 +13,12 @@ from typing import Literal
 from quorate.report.processes import read_messages
 from quorate.report.stored_names import role_of
 from quorate.report.text.style import printable
+from quorate.report.text.threads import request_text
 from quorate.report.text.trace import message_text
 from quorate.support.frozen import frozen
 from quorate.verdict import BagValue, Clause, MapValue, RecordValue, SeqValue, SetValue, ShownValue, Step, Trace, show
 from quorate.verdict.folds import without_numbers
+from quorate.verdict.threads import LateRequest
 from quorate.verdict.values import TlaLiteral
 
 EVENT_OFFSET = 18
@@ -34,6 +36,9 @@ COLORS = 8
 NOWHERE = "(no node)"
 """The lane of steps that do not belong to a node, such as those of the environment."""
 
+LATE = "late"
+"""The lane in which late requests run."""
+
 # Horizontal distances, in lanes:
 _BEND = 0.22  # the bend in the arrow of a message from a node to itself
 _STUB = 0.36  # the length of the arrow of a message that never arrives
@@ -47,7 +52,7 @@ class MessagePath:
 
     `fate`: received; received again, as a duplicate; lost; next, because it is received when a loop repeats; waiting,
     because it is not received in this run; or open, because no step of the spec receives messages of this kind and
-    steps only test whether they were sent.
+    steps only test whether they were sent. `text` shows the message.
     """
 
     message: RecordValue
@@ -56,6 +61,7 @@ class MessagePath:
     ended: int
     target: str | None
     fate: Fate
+    text: str = ""
 
 
 @frozen
@@ -131,6 +137,9 @@ def build_diagram(trace: Trace, clauses: Sequence[Clause] = (), handled: frozens
     owners = step_lanes(trace)
     ways = message_paths(trace, owners, handled)
     witnesses = _witness_names(clauses)
+    witnesses |= {
+        lanes[0]: witnesses[x] for x, lanes in thread_lanes(trace).items() if x in witnesses and x not in owners
+    }
     places, undrawn = _choose_lanes(trace, owners, ways, set(witnesses))
     lanes = tuple(
         Lane(
@@ -173,13 +182,28 @@ def node_roles(trace: Trace) -> dict[str, str]:
     return found
 
 
+def thread_lanes(trace: Trace) -> dict[str, list[str]]:
+    """The lanes of the threads that take part in the run, by their node."""
+    events = [step.process for step in trace.steps if step.process is not None]
+    threads = {thread for event in events for thread in (event.thread, *(x.thread for x in event.late)) if thread}
+    found: dict[str, list[str]] = {}
+    for thread in sorted(threads, key=lambda each: each.name):
+        found.setdefault(thread.node, []).append(thread.name)
+    return found
+
+
 def step_lanes(trace: Trace) -> tuple[str, ...]:
     """The lane of each step: that of its node, of the sender, or of a node or process among its arguments."""
     known = set(node_roles(trace)) or set(_guess_processes(trace)[1])
-    return tuple(_lane_of_step(step, known) for step in trace.steps)
+    threads = thread_lanes(trace)
+    return tuple(_lane_of_step(step, known, threads) for step in trace.steps)
 
 
-def _lane_of_step(step: Step, known: set[str]) -> str:
+def _lane_of_step(step: Step, known: set[str], threads: Mapping[str, Sequence[str]]) -> str:
+    if step.process is not None and step.process.kind != "fault":
+        return LATE if step.process.thread is None else step.process.thread.name
+    if step.kind in ("crash", "stop") and step.node in threads:
+        return threads[step.node][0]
     if step.node is not None:
         return step.node
     if step.kind == "lose":
@@ -225,6 +249,9 @@ def _choose_lanes(
         parameter, keys = _guess_processes(trace)
         roles = dict.fromkeys(keys, parameter)
     busy = _lanes_with_events(owners, ways, trace)
+    if threads := thread_lanes(trace):  # a node with threads needs a lane only for its other steps
+        own = {node: [node] * (node in busy or node not in threads) + threads.get(node, []) for node in roles}
+        roles = {lane: role for node, role in roles.items() for lane in own[node]}
     roles |= {name: "" for name in sorted(busy) if name not in roles and name != NOWHERE}
     names = ([NOWHERE] if NOWHERE in busy or not roles else []) + list(roles)
     kept = names if len(names) <= MAX_IDLE_LANES else [name for name in names if name in busy | wanted] or names[:1]
@@ -259,6 +286,27 @@ class _SentMessage:
     source: str
     receivers: list[str] = field(default_factory=list)
     lost: bool = False
+    late: LateRequest | None = None
+
+    @property
+    def target(self) -> str | None:
+        return LATE if self.late else message_endpoint(self.message, "to")
+
+    def path(self, ended: int, target: str | None, fate: Fate) -> MessagePath:
+        text = request_text(self.late.request) if self.late else message_text(self.message)
+        return MessagePath(self.message, self.row, self.source, ended, target, fate, text)
+
+
+def _sent_messages(step: Step, row: int, owner: str) -> Iterator[_SentMessage]:
+    """The messages of a step. Those of a thread, and its late requests, begin in its lane."""
+    late = [*step.process.late] if step.process else []
+    is_of_thread = step.process is not None and step.process.kind != "fault"
+    for message in step.sent:
+        if request := next((each for each in late if each.message == message), None):
+            late.remove(request)
+            yield _SentMessage(message, row, request.thread.name, late=request)
+        else:
+            yield _SentMessage(message, row, owner if is_of_thread else message_endpoint(message, "from") or owner)
 
 
 def message_paths(trace: Trace, owners: tuple[str, ...], handled: frozenset[str] | None = None) -> list[MessagePath]:
@@ -271,20 +319,18 @@ def message_paths(trace: Trace, owners: tuple[str, ...], handled: frozenset[str]
     for row, (step, owner) in enumerate(zip(trace.steps, owners, strict=True), start=1):
         for message in filter(None, (step.received, *read_messages(step))):
             ways.append(_record_arrival(message, step, owner, row, sent))
-        sent += [_SentMessage(m, row, message_endpoint(m, "from") or owner) for m in step.sent]
+        sent += _sent_messages(step, row, owner)
     waiting = [each for each in sent if not each.receivers and not each.lost and each.row]
     looped = {step.received for step in trace.steps[trace.loop.start - 1 :] if step.kind != "lose"}
     carried = {_shape_in_rounds(way.message) for way in ways if _enters_rounds(way, trace)}
 
     def fate(each: _SentMessage) -> Fate:
-        if handled is not None and each.message.name not in handled:
+        if handled is not None and each.message.name not in handled and not each.late:
             return "open"
         is_carried = each.row in trace.loop and _shape_in_rounds(each.message) in carried
         return "next" if is_carried or each.message in looped else "waiting"
 
-    return ways + [
-        MessagePath(m.message, m.row, m.source, m.row, message_endpoint(m.message, "to"), fate(m)) for m in waiting
-    ]
+    return ways + [each.path(each.row, each.target, fate(each)) for each in waiting]
 
 
 def _enters_rounds(way: MessagePath, trace: Trace) -> bool:
@@ -307,11 +353,9 @@ def _record_arrival(received: RecordValue, step: Step, owner: str, row: int, sen
     origin = fresh[0] if fresh else alike[-1]
     if step.kind == "lose":
         origin.lost = not origin.receivers and step.node is None  # other nodes can still receive their copies
-        return MessagePath(
-            received, origin.row, origin.source, row, step.node or message_endpoint(received, "to"), "lost"
-        )
+        return origin.path(row, LATE if step.process else step.node or origin.target, "lost")
     origin.receivers.append(owner)
-    return MessagePath(received, origin.row, origin.source, row, owner, "received" if fresh else "again")
+    return origin.path(row, owner, "received" if fresh else "again")
 
 
 def _initial_messages(trace: Trace) -> Iterator[RecordValue]:
@@ -357,13 +401,16 @@ class _SliceBuilder:
         return tuple(DiagramRow(tuple(m), tuple(s), frozenset(b)) for m, s, b in parts)
 
     def events(self, trace: Trace, owners: tuple[str, ...]) -> None:
+        threads = thread_lanes(trace)
         for row, (step, owner) in enumerate(zip(trace.steps, owners, strict=True), start=1):
             if step.kind == "lose":  # shown by the arrow, which ends in a cross
                 continue
-            x = self._percent(self.at[owner])
-            self.marks[row].append(Mark(x, step.kind))
-            if step.kind in ("crash", "stop"):
-                self.broken[row].add(x)
+            is_failure = step.kind in ("crash", "stop")
+            lanes = (step.node, *threads[step.node]) if is_failure and step.node in threads else (owner,)
+            for x in (self._percent(self.at[lane]) for lane in lanes if lane in self.at):
+                self.marks[row].append(Mark(x, step.kind))
+                if is_failure:
+                    self.broken[row].add(x)
 
     def witnesses(self, names: dict[str, list[str]]) -> None:
         for node, called in names.items():
@@ -433,4 +480,6 @@ def _path_description(way: MessagePath) -> str:
         "next": "received when the steps repeat",
         "waiting": "not received in this run",
     }
-    return printable(f"{message_text(way.message)}: {begun}, {ended[way.fate]}")
+    if way.target == LATE:
+        begun, ended["received"] = f"given up in step {way.sent}", f"run in step {way.ended}"
+    return printable(f"{way.text}: {begun}, {ended[way.fate]}")

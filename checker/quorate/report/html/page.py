@@ -38,6 +38,7 @@ from quorate.report.text.trace import (
     fold_text,
     message_text,
     sent_message_texts,
+    shown_variables,
     variable_change_texts,
 )
 from quorate.report.text.verdicts import status_cell
@@ -265,6 +266,8 @@ def _short_event(step: Step) -> str:
     """The event of a step, without its arguments and the fields of its message if these make it long."""
     if len(whole := event_text(step)) <= _SHORT_EVENT or step.kind in ("partition", "heal"):
         return whole
+    if step.process is not None and step.process.kind != "fault":
+        return event_text(replace(step, process=replace(step.process, choices=(), late=())), "stored")
     if (received := step.received) is not None:
         received = replace(received, fields=tuple(each for each in received.fields if each[0] in ("from", "to")))
     return event_text(replace(step, arguments=(), received=received))
@@ -372,7 +375,7 @@ def _texts_for_obligation(o: ObligationResult, failure: InductionFailure, verdic
             handled=handled,
             remarks=section,
         )
-    start, given = "a state that satisfies all assumptions", tuple(map(printable, failure.relevant))
+    start, given = "a state that satisfies all assumptions", tuple(map(printable, proof.given_facts(failure)))
     run = _RunTexts(title, about, tone, failure.trace, why, handled=handled)
     yield replace(run, place=o.place, remarks=section, start=start, given=given)
 
@@ -412,7 +415,8 @@ def _build_section(key: str, run: _RunTexts) -> RunSection:
     drawn = build_diagram(of_nodes, why, None if is_tla else run.handled) if of_nodes else empty_diagram(run.trace)
     rows = tuple(_step_rows(run, of_nodes or run.trace, drawn))
     mentioned = " ".join(exploration.clause_texts(sum((each.why for each in run.several), run.why)))
-    variables = tuple((i, v, View().shows(v, mentioned)) for i, v in enumerate(run.trace.variables))
+    listed = ((i, v) for i, v in enumerate(run.trace.variables) if v.thread is None or v.thread.kind != "local")
+    variables = tuple((i, v, View().shows(v, mentioned)) for i, v in listed)
     return RunSection(key, run, explain_run(run.trace, run.why), variables, drawn, rows, state_tables(run.trace))
 
 
@@ -465,7 +469,8 @@ def _step_rows(run: _RunTexts, of_nodes: Trace, drawn: Diagram) -> Iterator[Step
 
 
 def _change_texts(trace: Trace, n: int) -> tuple[tuple[int, str], ...]:
-    variables = (i for i, v in enumerate(trace.variables) if not v.network)  # networks are shown as sent messages
+    shown = shown_variables(trace, View(full=True))
+    variables = (i for i in shown if not trace.variables[i].network)  # networks are shown as sent messages
     return tuple((i, line) for i in variables for line in variable_change_texts(trace, n, i))
 
 
@@ -475,7 +480,7 @@ def _change_texts(trace: Trace, n: int) -> tuple[tuple[int, str], ...]:
 def _script_data(section: RunSection) -> dict[str, Any]:
     """Data for the script: the initial text of each cell, then the cells that each row changes."""
     cells = [cell for table in section.tables for row in table.rows for cell in row.cells]
-    texts = [[cell.text(section.run.trace.states[row.number]) for cell in cells] for row in section.rows]
+    texts = [[cell.text_in(section.run.trace, row.number) for cell in cells] for row in section.rows]
     steps = [
         [[k, new] for k, (old, new) in enumerate(zip(texts[n], texts[n + 1], strict=True)) if old != new]
         for n in range(len(texts) - 1)

@@ -20,6 +20,7 @@ from quorate.report.text.exploration import (
 from quorate.report.text.guarantees import guarantees_table, proof_scope_table
 from quorate.report.text.state_changes import brief_text
 from quorate.report.text.style import Cell, Style, format_seconds, paint_answer, printable, table
+from quorate.report.text.threads import lemma_facts
 from quorate.report.text.trace import DEFAULT_VIEW, View, message_text, render_trace
 from quorate.report.text.translations import name_stale_translations
 from quorate.support.plurals import count
@@ -201,15 +202,29 @@ def render_failure(o: ObligationResult, style: Style, view: View = DEFAULT_VIEW)
         return "\n\n".join(
             [*parts, _render_run(run, failure, style, view), "\n".join(_explanation_lines(o, failure, style))]
         )
-    if failure.relevant:
-        facts = (line for fact in failure.relevant for line in style.indent_lines(printable(fact), 7, "strong"))
-        parts.append("\n".join(["  In a state that satisfies all assumptions, and", *facts]))
+    if given := given_facts(failure):
+        parts.append(_fact_block("In a state that satisfies all assumptions, and", given, style))
     if failure.trace.steps or failure.trace.watched:
         parts.append(render_trace(failure.trace, style, view))
+    before, after = (lemma_facts(failure.trace, n) for n in (0, len(failure.trace.steps)))
+    if moved := [fact for thread, fact in after.items() if fact != before.get(thread)]:
+        parts.append(_fact_block("After this step", moved, style))
     parts.append("\n".join(_explanation_lines(o, failure, style)))
     if run is not None:
         parts.append(_render_run(run, failure, style, view))
     return "\n\n".join(parts)
+
+
+def given_facts(failure: InductionFailure) -> tuple[str, ...]:
+    """The facts about the first state of a counterexample: where each thread is, and what else the failure needs."""
+    threads = tuple(lemma_facts(failure.trace, 0).values())
+    stated = {part for text in threads for part in text.split(", ")}
+    return *threads, *(fact for fact in failure.relevant if fact not in stated)
+
+
+def _fact_block(heading: str, facts: Iterable[str], style: Style) -> str:
+    lines = (line for fact in facts for line in style.indent_lines(printable(fact), 7, "strong"))
+    return "\n".join([f"  {heading}", *lines])
 
 
 def _render_run(run: Trace, failure: InductionFailure, style: Style, view: View) -> str:
@@ -231,6 +246,14 @@ def _with_step_of_run(o: ObligationResult) -> ObligationResult:
     return o if last.action == o.action else replace(o, action=last.action, action_place=last.place)
 
 
+def _step_name(o: ObligationResult) -> str:
+    """The step of an obligation. That of a late request belongs to a generated role, so it is named after its call."""
+    traces = (o.failure.trace, o.failure.run) if o.failure else ()
+    events = (step.process for trace in traces if trace for step in trace.steps[-1:] if step.action == o.action)
+    late = next((each.request for each in events if each is not None and each.kind == "late"), None)
+    return o.action if late is None else f"late {late.qualified}"
+
+
 def _failure_sentence(o: ObligationResult) -> str:
     match o.kind:
         case _ if o.failure and o.failure.spurious:
@@ -239,7 +262,7 @@ def _failure_sentence(o: ObligationResult) -> str:
         case "kept" | "step" if o.how == WITHOUT_SOLVER and o.failure and o.failure.run:
             return f"{o.property} is violated after {count(len(o.failure.run.steps), 'step')}"
         case "kept":
-            return f"{o.property} is not preserved by {o.action}"
+            return f"{o.property} is not preserved by {_step_name(o)}"
         case "invariant" | "lemma":
             return f"{o.property} is not inductive for this instance"
         case "step":
@@ -297,7 +320,7 @@ def _explanation_lines(o: ObligationResult, failure: InductionFailure, style: St
             names = ", ".join(f"{name} = {brief_text(value)}" for name, value in clause.witnesses)
             yield from style.indent_lines(printable(f"with {names}"), 11, hanging=5)
     if o.action_place is not None:
-        yield from _labelled_lines("step:", o.action, o.action_place, style)
+        yield from _labelled_lines("step:", _step_name(o), o.action_place, style)
     yield from _labelled_lines("means:", explain_failure(o, failure), None, style)
     for suggestion in failure.suggestions:
         yield from _labelled_lines("try:", suggestion, None, style)

@@ -5,10 +5,12 @@ A table has a column for each node and a row for each variable, or the reverse i
 
 from collections import Counter
 from collections.abc import Sequence
+from dataclasses import replace
 
 from quorate.report.html.diagram import messages_in
 from quorate.report.text.state_changes import brief_text
 from quorate.report.text.style import printable
+from quorate.report.text.threads import place_text, position_variables, thread_states
 from quorate.report.text.trace import message_text
 from quorate.support.frozen import frozen
 from quorate.verdict import MapValue, ShownValue, Trace, Variable, show
@@ -35,6 +37,18 @@ class TableCell:
     last: str = ""
     before: str | None = None
     """The text in the last state; and in the state before it, if that was different."""
+    thread: str | None = None
+    """The thread whose place and values it shows, if the variable has positions."""
+
+    def text_in(self, trace: Trace, n: int) -> str:
+        """The text of the cell in state `n`."""
+        if self.thread is None:
+            return self.text(trace.states[n])
+        thread = next((each for each in thread_states(trace, n, self.variable) if each.name == self.thread), None)
+        if thread is None:
+            return "is idle"
+        values = (f"{name.removeprefix(f'{self.thread}.')} = {brief_text(x)}" for name, x in thread.values.items())
+        return "\n".join(map(printable, (place_text(thread.pause), *values)))
 
     def text(self, state: Sequence[ShownValue]) -> str:
         """The text of the cell in a state. Networks have one message on each line."""
@@ -62,10 +76,12 @@ class Table:
 
 
 def state_tables(trace: Trace) -> tuple[Table, ...]:
-    """The tables of a trace: each role's fields, maps by their keys, other variables, networks."""
+    """The tables of a trace: each role's fields, maps by their keys, threads, other variables, networks."""
     groups: dict[tuple[str, ...], list[int]] = {}
     plain, networks = [], []
     for i, variable in enumerate(trace.variables):
+        if variable.thread is not None:
+            continue
         if variable.network:
             networks.append(i)
         elif keys := _fixed_keys([state[i] for state in trace.states]):
@@ -73,6 +89,7 @@ def state_tables(trace: Trace) -> tuple[Table, ...]:
         else:
             plain.append(i)
     found = [_keyed_table(trace, printable(name[0]), name[1:], members) for name, members in groups.items()]
+    found += [_thread_table(trace, i) for i in position_variables(trace)]
     found += [_plain_table(trace, title, members) for title, members in (("", plain), ("Network", networks)) if members]
     return tuple(found)
 
@@ -103,11 +120,17 @@ def _plain_table(trace: Trace, title: str, members: list[int]) -> Table:
     return Table(title, (), tuple(map(TableRow, heads, cells)))
 
 
-def _cell(trace: Trace, variable: int, key: int | None) -> TableCell:
-    cell = TableCell(variable, key, trace.variables[variable].network)
-    last = cell.text(trace.states[-1])
-    before = cell.text(trace.states[-2]) if trace.steps else last
-    return TableCell(variable, key, cell.network, last, before if before != last else None)
+def _thread_table(trace: Trace, i: int) -> Table:
+    names = dict.fromkeys(each.name for n in range(len(trace.states)) for each in thread_states(trace, n, i))
+    rows = (TableRow(Head(printable(name), i), (_cell(trace, i, None, name),)) for name in names)
+    return Table(printable(trace.variables[i].full_name), (), tuple(rows))
+
+
+def _cell(trace: Trace, variable: int, key: int | None, thread: str | None = None) -> TableCell:
+    cell = TableCell(variable, key, trace.variables[variable].network, thread=thread)
+    last = cell.text_in(trace, len(trace.steps))
+    before = cell.text_in(trace, len(trace.steps) - 1) if trace.steps else last
+    return replace(cell, last=last, before=before if before != last else None)
 
 
 def _network_text(value: ShownValue) -> str:

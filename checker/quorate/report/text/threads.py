@@ -1,10 +1,10 @@
 """The steps and states of processes as text, which reads like the log of a service."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Literal
 
 from quorate.report.stored_names import interrupted_step
-from quorate.report.text.state_changes import brief_text, diff_values
+from quorate.report.text.state_changes import brief_text, diff_values, selector_text
 from quorate.support.frozen import frozen
 from quorate.verdict import MapValue, ShownValue, Step, Trace, show
 from quorate.verdict.threads import Pause, ProcessEvent, Request, ThreadData
@@ -167,14 +167,6 @@ class ThreadState:
     values: Mapping[str, ShownValue]
 
     @property
-    def place_text(self) -> str:
-        """The place for a reader of the source."""
-        if self.pause.kind == "idle":
-            return "idle"
-        verb = "has its reply" if self.pause.kind == "done" else "waits"
-        return f"{verb} in line {self.pause.line}: {self.pause.text}"
-
-    @property
     def formula(self) -> str:
         """The condition that the thread is at this place."""
         pause = self.pause
@@ -182,6 +174,31 @@ class ThreadState:
         if pause.kind in ("call", "done"):
             return f"{test} and {'not ' * (pause.kind == 'call')}{self.name}.{pause.name}.done"
         return test
+
+
+def thread_value_text(data: ThreadData, keys: Sequence[ShownValue], value: ShownValue) -> str:
+    """Return the value that a variable of a process has at these keys, which begin with those of a thread."""
+    thread = _formula_name(data, tuple(keys[: data.depth]))
+    if data.kind == "position":
+        return f"{thread} {place_text(_pause(data, value))}"
+    return f"{thread}.{data.name}{''.join(map(selector_text, keys[data.depth :]))} = {brief_text(value)}"
+
+
+def lemma_facts(trace: Trace, n: int) -> dict[str, str]:
+    """Return where each thread is in state `n`, with the values that it has there, as a lemma would say it."""
+    facts = {}
+    for thread in (each for i in position_variables(trace) for each in thread_states(trace, n, i)):
+        line = "" if thread.pause.kind == "idle" else f" (line {thread.pause.line})"
+        values = (f", {name} == {show(value)}" for name, value in thread.values.items())
+        facts[thread.name] = thread.formula + line + "".join(values)
+    return facts
+
+
+def place_text(pause: Pause) -> str:
+    """Return where a thread is, for a reader of the source."""
+    if pause.kind == "idle":
+        return "is idle"
+    return f"{'has a reply to take' if pause.kind == 'done' else 'waits'} in line {pause.line}: {pause.text}"
 
 
 def thread_states(trace: Trace, n: int, i: int) -> Iterator[ThreadState]:

@@ -21,6 +21,7 @@ from quorate.report.text.threads import (
     deed_text,
     is_answered_at_once,
     joined_deed_text,
+    place_text,
     thread_change_texts,
     thread_states,
 )
@@ -377,7 +378,7 @@ def thread_texts(trace: Trace, n: int, positions: Sequence[int]) -> dict[str, st
     """Return the place of each thread in state `n`, and its values there, by their names."""
     texts = {}
     for thread in (each for i in positions for each in thread_states(trace, n, i)):
-        texts[thread.name] = thread.place_text
+        texts[thread.name] = place_text(thread.pause)
         texts |= {name: brief_text(value) for name, value in thread.values.items()}
     return {printable(name): printable(text) for name, text in texts.items()}
 

@@ -8,6 +8,7 @@ from quorate.interpret.display import to_value
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import EnabledStep, Interpreter, State
+from quorate.interpret.process_events import process_of, step_title, written_name
 from quorate.interpret.replay import consumed_message
 from quorate.interpret.runs import Run
 from quorate.language import ir
@@ -171,7 +172,7 @@ def _starved_slow_step(spec: ir.Spec, loop: Loop) -> str:
     slow = [number for number, action in enumerate(spec.actions) if is_slow(action)]
     if any(step.action in slow for enabled in loop.enabled for step, _ in enabled.steps):
         return ""
-    return next((spec.actions[number].qualified for number in slow if spec.actions[number].fairness), "")
+    return next((written_name(spec.actions[number]) for number in slow if spec.actions[number].fairness), "")
 
 
 def _kind_never_first_in_queue(spec: ir.Spec, loop: Loop) -> str:
@@ -215,7 +216,7 @@ def _fairness_fix(actions: Sequence[ir.ActionDecl], word: str, needs_all: bool) 
         span = action.fairness.span
         return f"widen its arguments or its condition in the `fair any` at {span.source.name}:{span.line}"
     if action.fairness is not None:
-        return f"weaken the condition after `fair where` for `{action.qualified}`"
+        return f"weaken the condition after `fair where` for `{action.family_name}`"
     lines = dict.fromkeys(f"`{word} {each.family_name}`" for each in actions if each.fairness is None)
     if needs_all and len(lines) > 1:
         return f"add the lines {join_words(lines)} at the end of the spec"
@@ -241,5 +242,10 @@ def step_name(interpreter: Interpreter, state: State, step: EnabledStep) -> str:
     domains = interpreter.domains(state)
     chosen = step.choices[: len(action.parameters) - (action.is_handler or action.sends_queued_message)]
     values = [show(to_value(domains, binder.type, value)) for binder, value in chosen]
+    if (process := process_of(interpreter.spec, action)) is not None:
+        thread = f"{values[0]} {process.name}" + (f"({', '.join(values[1:])})" if values[1:] else "")
+        return f"`{thread}{step_title(interpreter.spec, action).removeprefix(process.qualified)}`"
+    if action.process_step is not None:
+        return f"`{step_title(interpreter.spec, action)}`"
     node = f"{values.pop(0)} " if action.role and values else ""
     return f"`{node}{action.label}" + (f"({', '.join(values)})`" if values else "`")

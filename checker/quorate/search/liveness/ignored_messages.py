@@ -40,7 +40,12 @@ def describe_ignored(interpreter: Interpreter, run: Run) -> str:
     is_ignored: dict[_Arrival, bool] = {}
     for number, (before, step) in reversed([*enumerate(steps)]):
         action = actions[step.action]
-        if action.kind == "on" and action.role and (message := consumed_message(action, step)):
+        if (
+            action.kind == "on"
+            and action.role
+            and not action.process_step
+            and (message := consumed_message(action, step))
+        ):
             copy = 0 if _may_repeat_messages(interpreter.spec.network_of(message[0])) else number
             arrival = _Arrival(action.role, step.choices[0][1], *message, copy)
             is_ignored[arrival] = is_ignored.get(arrival, True) and _has_no_effect(interpreter, run.start, before, step)
@@ -78,7 +83,12 @@ def _refusing_handlers(
     kinds = Counter(handler.message for handler in handlers)
     for handler in handlers:
         is_plain = kinds[handler.message] == 1 and not spec.network_of(handler.message).fair
-        if is_plain and handler.qualified not in cut and (binder := handler.parameters[-1]).domain is not None:
+        if (
+            is_plain
+            and not handler.process_step
+            and handler.qualified not in cut
+            and (binder := handler.parameters[-1]).domain is not None
+        ):
             with suppress(EvaluationError):
                 choices = bindings(interpreter, handler.parameters, state, {})
                 if any((handler.message, names[binder.uid]) not in received for names in choices):
