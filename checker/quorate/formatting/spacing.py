@@ -33,7 +33,7 @@ def _blanks_before(line: Sequence[Lexeme], i: int) -> int:
         return 1
     if line[i - 1].kind == "directory":
         return 0
-    if before in _OPENING or here in _CLOSING or before in (".", "..", "../") or here in word_set(", : ? . .."):
+    if before in _OPENING or here in _CLOSING or before in (".", "..", "../") or here in word_set(", ; : ? . .."):
         return 0
     if (here == "(" and before in _BEFORE_FORMULAS) or (here in ("(", "[") and (i, before) == (1, "view")):
         return int(line[i].span.column != line[i - 1].span.end_column)

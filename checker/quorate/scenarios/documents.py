@@ -69,7 +69,8 @@ class _ScenarioWriter:
     def nodes(self) -> Json:
         """The elements of each sort and order, as the header of a trace lists them."""
         domains = self.driver.instance.valuations[0].domains
-        types: list[ty.Sort | ty.Order] = [ty.Sort(s.name) for s in self.spec.sorts]
+        generated = {each.receiver for each in self.spec.called_procedures if each.role is None}
+        types: list[ty.Sort | ty.Order] = [ty.Sort(s.name) for s in self.spec.sorts if s.name not in generated]
         types += [ty.Order(o.name) for o in self.spec.orders]
         return {t.name: [trace_value(domains, t, x) for x in domains.values(t, self.spec.span)] for t in types}
 

@@ -66,7 +66,7 @@ class ScopeSizes:
     def scope_for_failure(self, failure: InductionFailure) -> FiniteScope:
         """The scope with the sizes and the integers of a counterexample."""
         spec, two, sizes = self.plan.spec, uniform_scope(self.plan, 2), dict(failure.sizes)
-        own: dict[Sort, int] = {sort: int(sizes[sort.name]) for sort in instance_sorts(spec)}
+        own: dict[Sort, int] = {sort: int(sizes.get(sort.name, 1)) for sort in instance_sorts(spec)}
         found = uniform_scope(self.plan, 2 + max((size - two.sizes[sort] for sort, size in own.items()), default=0))
         names = size_constants(spec)
         numbers = (x for name, x in failure.trace.constants if name in names and isinstance(x, int))

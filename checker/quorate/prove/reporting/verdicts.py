@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
+from quorate.interpret.process_events import step_title
 from quorate.interpret.spans import span_place
 from quorate.language import ir
 from quorate.prove.counting.plan import counting_notes
@@ -33,7 +34,7 @@ def build_verdict(
         for o in plan.obligations
     )
     safety = (p for p in plan.spec.provable_claims if isinstance(p, ir.Property))
-    properties = tuple(_safety_property_result(p, results, p.name in accepted.proved) for p in safety)
+    properties = tuple(_safety_property_result(plan.spec, p, results, p.name in accepted.proved) for p in safety)
     properties = tuple(
         replace(p, status=Status.HOLDS, message=_MAY_BE_UNDEFINED) if p.name in accepted.until_undefined else p
         for p in properties
@@ -71,13 +72,15 @@ def build_verdict(
     )
 
 
-def _safety_property_result(p: ir.Property, results: Iterable[DischargeResult], holds: bool) -> PropertyResult:
+def _safety_property_result(
+    spec: ir.Spec, p: ir.Property, results: Iterable[DischargeResult], holds: bool
+) -> PropertyResult:
     mine = [r for r in results if r.obligation.about == p.name]
     failed = [r for r in mine if r.status != "proved"]
     if holds:
         message = ""
     elif failed:
-        message = _explain_failed_obligation(failed[0])
+        message = _explain_failed_obligation(spec, failed[0])
     else:
         message = "its own obligations are proved, but it depends on others that are not proved"
     run = next((r.failure for r in failed if r.failure is not None and r.failure.reachable), None)
@@ -106,14 +109,16 @@ def _constraint_notes(plan: ProofPlan, results: Sequence[DischargeResult]) -> It
             yield f"the proof ignores {reason}. If only this constraint keeps a value in its range, no lemma can help"
 
 
-def _explain_failed_obligation(failed: DischargeResult) -> str:
+def _explain_failed_obligation(spec: ir.Spec, failed: DischargeResult) -> str:
     """Why a safety property is not proved, as a sentence about "it"."""
     o = failed.obligation
+    late = (each for each in spec.actions if each.qualified == o.action and each.is_handler and each.process_step)
+    step = next((step_title(spec, each) for each in late), o.action)
     match o.kind:
         case "kept":
-            claim, denial = f"is preserved by {o.action}", f"is not preserved by {o.action}"
+            claim, denial = f"is preserved by {step}", f"is not preserved by {step}"
         case "step":
-            claim, denial = f"follows for {o.action}", f"does not follow for {o.action}"
+            claim, denial = f"follows for {step}", f"does not follow for {step}"
         case "initially":
             claim, denial = "is true initially", "does not hold initially"
         case "derived":

@@ -449,7 +449,11 @@ def _layout(rows: list[_Row], style: Style) -> list[str]:
         beside = not stacked and len(event_lines) == 1 and len(row.event) + 2 <= changed - left
         effects = _effect_lines(row, style, changed, sent if three else None)
         lines.append(head + style.paint(event_lines[0], tone))
-        if beside and effects:
+        if row.actor and not (beside or stacked) and len(row.changed) == 1 and not row.sent:
+            # A long call need not push a short effect such as `ends` into a line of its own.
+            beside = left + len(row.event) + 3 + len(row.changed[0]) <= style.width
+            lines[-1] += f"   {effects.pop(0)}" if beside else ""
+        elif beside and effects:
             lines[-1] += " " * (changed - left - len(row.event)) + effects.pop(0)
         lines.extend(" " * left + style.paint(part, tone) for part in event_lines[1:])
         below = [" " * changed + line for line in effects]
