@@ -370,6 +370,22 @@ def test_silent_steps_can_come_before_and_after_a_message(most: int | None, last
     assert checker.check([INPUTS, event]).answer.answer is expected
 
 
+def test_the_silent_steps_of_many_inputs_can_show_only_in_a_later_one() -> None:
+    more = """\
+    durable count: 0..9 = 0
+    action tick
+        require count < 9
+        count := count + 1
+    action tell(p in Node)
+        send Age(count) to p
+message Age(count: 0..9) from Node to Node
+"""
+    spec = spec_of(BEATS.format(network="lossy, duplicating, reordering", more=more))
+    ticks = [{"node": "a", "sent": [message(f"b{i}", "Beat", "b", n=0)]} for i in range(7)]
+    last = {"node": "a", "sent": [message("age", "Age", "b", count=7)]}
+    assert RunChecker(spec).check([INPUTS, *ticks, last]).answer.answer is YES
+
+
 def test_messages_that_omit_a_field_are_not_interchangeable() -> None:
     sent = {"node": "a", "sent": [message(name, "Beat", "b") for name in ("b0", "b1")]}
     later = receipt("b0", **{"is": {"heard": 1}}), receipt("b1", **{"is": {"heard": 0}})

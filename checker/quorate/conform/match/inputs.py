@@ -133,7 +133,8 @@ class InputSteps:
                 heappush(todo, (cost, next(numbers), 0, self._take_visible_steps(here, resolved, free, attempts)))
             else:
                 yield here.run
-                if not trailing:
+                # Silent steps before an independent message were left to a later input, whose row may be too short.
+                if not (trailing or (self.needs_more and self._count_independent_sent(here, resolved))):
                     continue
             if row < self._max_silent * (1 + self._count_independent_sent(here, resolved)):
                 heappush(
