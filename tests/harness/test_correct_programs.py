@@ -9,11 +9,13 @@ import pytest
 import quorate
 from quorate.conform.runs import RunChecker
 from quorate.harness import campaign, simulation
+from quorate.harness.clients import Clients
 from quorate.harness.judge import judge_run
 from quorate.harness.options import HarnessOptions
-from quorate.harness.plan import kind_of
+from quorate.harness.plan import Plan, Request, kind_of
 from quorate.harness.plan_file import plan_text, read_plan
 from quorate.harness.recording import Recording
+from quorate.harness.steps import Message
 from quorate.harness.trials import try_job
 from quorate.report.text import program
 from quorate.verdict import Conforms
@@ -103,6 +105,21 @@ def test_a_last_write_is_judged(workload):
     node = python(WRITES.replace('type="Sync", value=', 'type="Sync", value=0 if now > 30 else '))
     (run,) = trials(prepare(node, TIGHT, workload=workload, **ONCE))
     assert run.judgement.fault.startswith("deviation")
+
+
+@pytest.mark.parametrize(("added", "last"), [(4, [0, 0, 0]), (2, [1, 1, 0]), (-5, [1, 1, 1])])
+def test_the_last_writes_take_a_counter_no_higher_than_the_operations_could(added, last):
+    clients = Clients(Plan(0, {"Node": ("n1", "n2", "n3")}, 20, 10, "pn-counter"))
+    amounts = []
+    for requests in itertools.chain(
+        [[Request(1, "n1", "c1", {"type": "add", "delta": added})]], clients.last_requests()
+    ):
+        for each in requests:
+            clients.send(each, Message("", each.client, each.node, each.body | {"msg_id": 1}))
+            reply = {"type": f"{each.body['type']}_ok", "in_reply_to": 1, "value": added}
+            clients.receive(each.node, Message("", each.node, each.client, reply))
+            amounts += [each.body["delta"]] if "delta" in each.body else []
+    assert amounts == [added, *last]
 
 
 @pytest.mark.parametrize(("operations", "nodes"), [(1, 1), (2, 3), (20, 7)])
@@ -234,15 +251,21 @@ def test_a_deviation_before_a_limit_counts(tested, monkeypatch):
     assert tested(node, calls=("bump",), operations=1, seconds=2000, shrink=0).outcome is quorate.Outcome.VIOLATED
 
 
-@pytest.mark.parametrize(("undecided", "outcome"), [({3}, "PASSED"), ({3, 4}, "UNKNOWN"), ({3, 5}, "UNKNOWN")])
-def test_few_runs_that_are_too_long_for_the_check_count_with_their_first_half(tested, monkeypatch, undecided, outcome):
-    """The checks with these numbers run out of time. The fourth is that of the first half of the third."""
+@pytest.mark.parametrize(
+    ("undecided", "seconds", "outcome"),
+    [({3}, 30, "PASSED"), ({3}, 1, "UNKNOWN"), ({3, 4}, 30, "UNKNOWN"), ({3, 5}, 30, "UNKNOWN")],
+)
+def test_few_runs_that_are_too_long_for_the_check_count_with_their_first_half(
+    tested, monkeypatch, undecided, seconds, outcome
+):
+    """The `undecided` checks run out of time, and others need `seconds`. The fourth has the first half of the third."""
     numbers, check = itertools.count(1), RunChecker.check
 
     def check_or_give_up(*arguments, **named):
         checked = check(*arguments, **named)
-        unknown = replace(checked.answer, answer=Conforms.UNKNOWN, reason="out of time")
-        return replace(checked, answer=unknown) if next(numbers) in undecided else checked
+        unknown = replace(checked.answer, answer=Conforms.UNKNOWN, reason="out of time", cut="time", seconds=60)
+        decided = replace(checked.answer, seconds=seconds)
+        return replace(checked, answer=unknown if next(numbers) in undecided else decided)
 
     monkeypatch.setattr(RunChecker, "check", check_or_give_up)
     monkeypatch.setattr(campaign, "_RUNS_FOR_EACH_PARTIAL", 4)
@@ -255,6 +278,32 @@ def test_a_rejected_event_in_an_undecided_run_is_not_hidden_by_its_first_half(te
     monkeypatch.setattr(campaign, "_RUNS_FOR_EACH_PARTIAL", 1)
     verdict = tested(python(BEATS.replace("count=0", "count=500 * (now > 2.5)")), seconds=2, max_states=5)
     assert verdict.outcome is quorate.Outcome.UNKNOWN, quorate.as_text(verdict)
+
+
+@pytest.mark.usefixtures("tested")
+@pytest.mark.parametrize(("most_messages", "seconds"), [(100, 40), (5, 60)])
+def test_a_wrong_input_with_too_many_states_is_not_hidden_by_a_shorter_run(monkeypatch, most_messages, seconds):
+    monkeypatch.setattr(simulation, "MAX_MESSAGES", most_messages)
+    monkeypatch.setattr(campaign, "_RUNS_FOR_EACH_PARTIAL", 1)
+    spec = quorate.loads("""spec Chosen
+sort Node
+message Tell(count: 0..99) from Node to Node
+network reordering
+role Node
+    durable count: 0..99 = 0
+    action choose(v in 0..20)
+        count := v
+    timeout tell(n in Node)
+        send Tell(count) to n
+""")
+    text = """import json, sys
+for line in map(json.loads, sys.stdin):
+    if "body" not in line:
+        print(json.dumps({"dest": "n1", "body": {"type": "Tell", "count": 77 * (line["now"] == 45)}}))
+    print(json.dumps({"idle": (line["now"] // 9 + 1) * 9}), flush=True)"""
+    options = HarnessOptions(max_states=10, seconds=seconds, calm=8, **ONCE)
+    verdict = campaign.run_campaign(spec.typed, [sys.executable, "-c", text], options)
+    assert (verdict.outcome, verdict.shortened) == (quorate.Outcome.UNKNOWN, "")
 
 
 def test_the_load_of_the_machine_does_not_use_up_the_time_of_a_check(monkeypatch):

@@ -21,11 +21,15 @@ from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.support.machine import cores
 from quorate.support.plurals import count
 from quorate.support.resource_limits import lacking_resource
+from quorate.verdict import Conforms
 from quorate.verdict.outcome import Cut, Outcome, cut_text
-from quorate.verdict.program import ProgramRun, ProgramVerdict
+from quorate.verdict.program import Judgement, ProgramRun, ProgramVerdict
 
 _RUNS_FOR_EACH_PARTIAL = 20
 """Only one in so many runs may count with its first part alone. More of them may be the sign of a bug."""
+
+_WORK_OF_HALF = 0.1
+"""The least share of the time of an undecided check that the first half of its run must need, to count in its place."""
 
 _SHORTEST = 0.1
 """The least share of `--seconds` to which runs are shortened."""
@@ -140,6 +144,7 @@ class _Tester:
         if (
             part.judgement.fault
             or part.judgement.doubt
+            or not _is_slow_throughout(trial.judgement, part.judgement)
             or self.partial_runs >= self.campaign.size // _RUNS_FOR_EACH_PARTIAL
         ):
             return trial
@@ -163,7 +168,9 @@ class _Tester:
         plan, overrun = trial.job.plan, trial.record.overrun
         if overrun is None or self.campaign.is_replay:
             return False
-        if overrun.hides_exception or trial.judgement.trace.deviations:  # a shorter run may lack this sign of a bug
+        trace = trial.judgement.trace
+        is_stuck = trace.answer is not Conforms.YES and (trace.fault or trace.deviations or not trace.cut)
+        if overrun.hides_exception or is_stuck:  # a shorter run may lack this sign of a bug
             return False
         if statistics.median(trial.record.trace.times) > _BURST * overrun.time:
             return False
@@ -273,6 +280,14 @@ class _Tester:
         items = tuple(map(describe_item, plan.items))
         drawn = max(self.drawn, len(items))
         return ProgramRun(plan.seed, judgement, items, drawn, files_of(trial.record), stderr, self.repeats)
+
+
+def _is_slow_throughout(whole: Judgement, half: Judgement) -> bool:
+    """Whether a check has run out of time because its run is long. One that is stuck at an event may have met a bug."""
+    stopped, done = (whole.history, half.history) if whole.trace.answer is Conforms.YES else (whole.trace, half.trace)
+    if stopped is None or done is None:
+        return False
+    return bool(stopped.cut) and done.seconds >= _WORK_OF_HALF * stopped.seconds
 
 
 def _fails_at_any_speed(trial: Trial) -> bool:

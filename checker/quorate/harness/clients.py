@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from quorate.harness.node import NodeFailed
 from quorate.harness.plan import Plan, Request
 from quorate.harness.steps import Message
-from quorate.harness.workloads import Json, find_workload
+from quorate.harness.workloads import MOST_ADDED, Json, find_workload
 
 LAST_TRIES = 10
 
@@ -24,6 +24,7 @@ class Clients:
         self._sent: list[Request] = []  # as in the saved plan, which lacks the requests to nodes that were down
         self._last_clients: set[str] = set()
         self._last_replies: dict[str, set[str]] = {}  # by node: ok, fail or info
+        self._room = 0  # what the last writes may still add to a counter
 
     def send(self, request: Request, message: Message) -> None:
         self._sent.append(request)
@@ -76,8 +77,18 @@ class Clients:
         self.has_last_reads = True
         written = [each.body.get(name) for each in self._sent for name in ("value", "to", "element", "message")]
         unused = (value for value in range(1, highest + 1) if value not in written)  # a spec can have a tight range
+        added = sum(max(0, each.body.get("delta", 0)) for each in self._sent if not each.action)
+        self._room = max(0, MOST_ADDED * highest - added)
         if self._workload.change and (values := [*itertools.islice(unused, len(self._plan.servers))]):
             yield from self._try_until_success([*map(self._workload.change, values)], clients)
+
+    def _fit_room(self, body: Json) -> Json:
+        """Return a last request that takes a counter no higher than the requests of the plan could have."""
+        if "delta" not in body:
+            return body
+        delta = min(body["delta"], self._room)
+        self._room -= delta
+        return body | {"delta": delta}
 
     def _try_until_success(self, bodies: list[Json], clients: Iterator[str]) -> Iterator[list[Request]]:
         """Each node must succeed. A linearizable service needs one success, and a reply from each node."""
@@ -87,7 +98,7 @@ class Clients:
         silent = refusing = list(servers)
         self._last_clients, self._last_replies = set(), {}
         for _ in range(LAST_TRIES):
-            requests = {node: Request(end, node, next(clients), body_of[node]) for node in refusing}
+            requests = {node: Request(end, node, next(clients), self._fit_room(body_of[node])) for node in refusing}
             self._last_clients.update(each.client for each in requests.values())
             yield list(requests.values())
             silent = [node for node in servers if node not in self._last_replies]

@@ -11,6 +11,9 @@ from quorate.support.frozen import frozen
 
 type Json = dict[str, Any]
 
+MOST_ADDED = 4
+"""The greatest amount that a request adds to a counter."""
+
 _DEFINITE_ERRORS = (1, 10, 11, 12, 14, 20, 21, 22, 30)
 """Maelstrom's codes for a request that has had no effect, and never will."""
 
@@ -101,8 +104,8 @@ _READ, _GENERATE = {"type": "read"}, {"type": "generate"}
 _OF_REGISTERS = {"read": {"key"}, "write": {"key", "value"}, "cas": {"key", "from", "to"}}
 WORKLOADS: Mapping[str, Workload] = {
     "lin-kv": Workload("kv", "linearizable", _OF_REGISTERS, _draw_register_request, {**_READ, "key": 0}, change=_write),
-    "g-counter": _counter(*range(5)),
-    "pn-counter": _counter(*range(-5, 5)),
+    "g-counter": _counter(*range(MOST_ADDED + 1)),
+    "pn-counter": _counter(*range(-5, MOST_ADDED + 1)),
     "g-set": _growing_set("add", "element", "value"),
     "broadcast": _growing_set("broadcast", "message", "messages"),
     "unique-ids": Workload("generator", "linearizable", {"generate": set()}, lambda *_: _GENERATE, _GENERATE, "id"),
