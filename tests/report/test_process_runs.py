@@ -3,6 +3,7 @@
 import json
 import random
 import re
+from collections import Counter
 from functools import cache
 from pathlib import Path
 
@@ -167,6 +168,11 @@ def test_a_run_has_the_thread_the_line_and_the_call():
     ]
 
 
+def test_a_call_is_also_shown_where_it_begins_if_other_steps_come_before_it_runs():
+    text = render_trace(session_after("n0 pay\npaid\nn0 pay\nn1 pay\ncharge").trace, PLAIN)
+    assert re.search(r"2, 3 .* returns +calls charge\(1\)\n", text)
+
+
 def test_the_diagram_has_a_lane_for_each_thread():
     diagram = build_diagram(session_after(LATE_CHARGE).trace)
     assert [lane.name for lane in diagram.lanes] == ["n0 pay", "n1 pay", "late"]
@@ -175,24 +181,27 @@ def test_the_diagram_has_a_lane_for_each_thread():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", range(2))
 def test_a_random_run_can_be_typed_saved_and_repeated(seed):
     session, rng = session_after("", MANY_FORMS), random.Random(seed)
-    for _ in range(40):
+    counts = Counter()
+    for _ in range(60):
         steps = session.steps()
-        kinds = sorted({str(each.shown.process and each.shown.process.kind) for each in steps})
-        kind = rng.choice([*kinds, *[each for each in kinds if each in ("procedure", "reply", "resume")] * 4])
-        step = rng.choice([each for each in steps if str(each.shown.process and each.shown.process.kind) == kind])
+        # The rarest action comes next. Crashes weigh more, or no thread would get far.
+        step = min(steps, key=lambda x: (counts[x.taken.action] + rng.random()) * (1 + 9 * (x.shown.kind != "action")))
+        counts[step.taken.action] += 1
         assert step in session.steps_named(step.name)
         session.take(step)
     trace = session.trace
+    kinds = {step.process.kind for step in trace.steps if step.process}
+    assert kinds >= {"start", "procedure", "reply", "resume", "timeout"}
     text = render_trace(trace, PLAIN)
     assert not re.search(r"_done|Store|is late|\.result|self", text)
     TRACES.validate(saved := json.loads(json.dumps(with_node_places(trace_to_json(trace)))))
     read = trace_from_json(saved)
     assert render_trace(read, PLAIN, View(full=True)) == render_trace(trace, PLAIN, View(full=True))
-    assert "late" in trace_page(read)
-    assert session.repeat_saved_run(run_from_trace(read)) == 40
+    assert "store([[true] -&gt; " in trace_page(read) or "store([])" in trace_page(read)
+    assert session.repeat_saved_run(run_from_trace(read)) == 60
     assert session.trace.states == trace.states
     for detail in ("report", "scenario"):
         assert scenario_result([event_text(step, detail) for step in trace.steps], MANY_FORMS).status is Status.HOLDS

@@ -124,8 +124,19 @@ def thread_change_texts(trace: Trace, n: int, i: int, arrow: str) -> Iterator[st
         if data.kind != "position":
             name = data.name if is_own else f"{_formula_name(data, keys)}.{data.name}"
             yield from (f"{name}{c.path}: {c.text}" for c in diff_values(before.get(keys), after.get(keys), arrow))
-        elif is_own and step.kind not in ("crash", "stop") and (text := _arrival_text(_pause(data, after.get(keys)))):
-            yield text
+        elif is_own and step.kind not in ("crash", "stop"):
+            pause = _pause(data, after.get(keys))
+            yield from filter(None, (_arrival_text(pause), _early_call_text(trace, n) if pause.kind == "call" else ""))
+
+
+def _early_call_text(trace: Trace, n: int) -> str:
+    """Return the call that step `n` makes, if other steps come before its row. Its arguments may be stale by then."""
+    own = trace.steps[n - 1].process
+    events = ((later, trace.steps[later].process) for later in range(n, len(trace.steps)))
+    later, event = next(((at, x) for at, x in events if x and own and x.thread == own.thread), (n, None))
+    if later == n or event is None or event.request is None or not event.request.arguments:
+        return ""
+    return f"calls {request_text(event.request)}"
 
 
 def _arrival_text(pause: Pause) -> str:
