@@ -62,8 +62,8 @@ PROPORTIONS = (
     Proportions(2, 2, 6),
     Proportions(1, 1, 3),
 )
-PROPORTIONS_OF_PROCESSES = (Proportions(2, 2, 5, sparse=True), Proportions(3, 3, 5, sparse=True), Proportions(1, 1, 3))
-"""With more threads, faults end nearly each of them before a walk has taken it through its process."""
+PROPORTIONS_OF_PROCESSES = (Proportions(2, 1, 5), Proportions(3, 3, 5, sparse=True), Proportions(1, 2, 4))
+"""A race needs many steps of two threads on one object. Walks seldom find these among more threads and objects."""
 
 
 def small_instances(circuit: LoadedCircuit, rng: random.Random) -> Iterator[Instance]:
@@ -204,6 +204,7 @@ def _declarations(spec: ir.Spec, sizes: Mapping[str, int], proportions: Proporti
 def _sizes(spec: ir.Spec, proportions: Proportions) -> Iterator[tuple[str, int]]:
     nodes = [role.type for role in spec.roles] + _members_of_quorums(spec)
     nodes += [action.parameters[0].type for action in spec.actions if action.parameters and not spec.roles]
+    nodes += [parameter.type for process in spec.processes for parameter in process.parameters]
     for sort in (each for each in spec.sorts if not each.single):
         yield sort.name, proportions.nodes if ty.Sort(sort.name) in nodes else proportions.sorts
     for order in spec.orders:

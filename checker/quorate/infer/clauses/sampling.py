@@ -61,16 +61,14 @@ class InstanceSample:
         )
         self._packing = describe_packing(circuit.tables, instance, self._totals.layout)
         self._states = bytearray()
-        views = list(_variable_masks(program.layout, {v.name for v in instance.spec.variables if v.holds_messages}))
+        self._view_sets = list(_view_sets(program.layout, instance.spec))
         costs = [min(_action_cost(instance, action), WORK + 1) for action in instance.spec.actions] or [0]  # C has one
         self._task = CSampling(
             model=ctypes.addressof(ctypes.c_uint32.in_dll(self._walker.model, "walker")),
             starts=b"".join(pack_values(program.layout, s if program.has_valuation else s[:-1]) for s in starts),
-            views=b"".join(view.to_bytes(self._size, "little") for view in views),
             costs=(ctypes.c_uint64 * len(costs))(*costs),
             work=WORK,
             start_count=len(starts),
-            view_count=len(views),
             nodes=self._walker.nodes.count,
         )
 
@@ -86,10 +84,12 @@ class InstanceSample:
         if not task.start_count:
             return []
         buffer = ctypes.create_string_buffer(bytes(self._states), size * (known + count))
-        task.states, task.count, task.wanted = ctypes.addressof(buffer), known, known + count
-        task.seed = self._rng.getrandbits(64)
-        if not core_library().sample(task):
-            raise MemoryError
+        task.states, task.count = ctypes.addressof(buffer), known
+        for shares, views in enumerate(self._view_sets, 1):
+            task.views, task.view_count = b"".join(view.to_bytes(size, "little") for view in views), len(views)
+            task.wanted, task.seed = known + count * shares // len(self._view_sets), self._rng.getrandbits(64)
+            if not core_library().sample(task):
+                raise MemoryError
         self._states = bytearray(buffer.raw[: size * task.count])
         return self._blocks(self._rng.sample(range(known, task.count), task.count - known))
 
@@ -141,6 +141,15 @@ def _action_cost(instance: Instance, action: ir.ActionDecl) -> int:
     return max([values(action.parameters) * max(choices, default=1), *loops])
 
 
-def _variable_masks(layout: Layout, ignored: set[str]) -> Iterator[int]:
-    """The bits of each variable."""
-    return (((1 << field.shape.bits) - 1) << field.at for field in layout.fields if field.name not in ignored)
+def _view_sets(layout: Layout, spec: ir.Spec) -> Iterator[list[int]]:
+    """The bits of the parts of a state whose rare values the walks seek, for each share of the sample.
+
+    First, these parts are the variables without messages. Threads multiply the states without any progress, so a second
+    share looks at all else together, with and without the messages.
+    """
+    masks = {field.name: ((1 << field.shape.bits) - 1) << field.at for field in layout.fields}
+    messages = {variable.name for variable in spec.variables if variable.holds_messages}
+    threads = {name for each in spec.processes for name in (each.variable, *(field.variable for field in each.fields))}
+    yield [mask for name, mask in masks.items() if name not in messages]
+    if threads:
+        yield [sum(masks[name] for name in masks.keys() - ignored) for ignored in (threads, threads | messages)]

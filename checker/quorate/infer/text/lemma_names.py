@@ -258,6 +258,8 @@ def _subject(expr: ir.Expr) -> str:
                 return _ENDS.get(name) or _camel(name)
             case ir.FieldOf(ir.Unwrap(record), name) if name != ty.CASE:
                 return _subject(record) + _camel(name)
+            case ir.Read(name) if name.count(".") > 2:  # a part of a call, such as `Node.elect.update.result`
+                return _camel(" ".join(name.split(".")[-2:]))
             case ir.Read(name) | ir.Call(name):
                 return _camel(name.rpartition(".")[2])
             case _:

@@ -14,6 +14,8 @@ from quorate.infer.clauses.grammar.usage import Usage
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.ir import build
+from quorate.language.threads import as_position_test, as_thread_part
+from quorate.language.traverse import subterms
 from quorate.support.frozen import frozen_by_identity
 
 ATOM = 6
@@ -272,7 +274,14 @@ class Atoms:
             for atom in simple:
                 if atom.phrase.operator is not None and not isinstance(atom.phrase.operator.expr, ir.SentMatch):
                     for cost, parameters, formula in self._literals(atom, element):
-                        yield _conclusion_atom(parameters, _exists(element, formula), cost + FOR_SOME)
+                        if not self._may_hold_of_idle_thread(formula):
+                            yield _conclusion_atom(parameters, _exists(element, formula), cost + FOR_SOME)
+
+    def _may_hold_of_idle_thread(self, literal: ir.Expr) -> bool:
+        """That some thread is idle is true in most sampled states, but only because the instances have enough."""
+        if test := as_position_test(self._spec, literal):
+            return ir.IDLE in test.values
+        return any(as_thread_part(self._spec, part) for part in subterms(literal))
 
     def _field_atoms(self) -> Iterator[AtomPattern]:
         """The atoms `exists m in S: m.field == x`. With them, a lemma can say that an item is in transit."""
