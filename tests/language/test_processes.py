@@ -6,6 +6,7 @@
 import textwrap
 
 import pytest
+from quorate.harness.system import check_nodes
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.threads import thread_notes
@@ -136,6 +137,7 @@ AFTER_A_PROCESS = {
     "network synchronous": "Q0474 write an action for each round",
     "    process other(n in {self})\n        wait": "Q0313 write a type",
     "    action timeout\n        skip": "Q0204 rename it",
+    "    require b except guarded": "Q0201 unknown step `guarded`",
     "fair Node.timeout": "Q0426 a fault may happen",
     "invariant I\n    forall n in Node: n.run.v < 2": "Q0477 only lemmas and proofs",
     "invariant I\n    not sent put": "Q0477 only lemmas and proofs",
@@ -197,6 +199,11 @@ def test_a_verdict_says_which_threads_never_overlap() -> None:
         "`Db` runs one `serve` at a time",
         "each `Node` runs one `handle` at a time for each `k`",
     ]
+
+
+def test_a_test_of_programs_refuses_a_spec_with_calls() -> None:
+    with pytest.raises(SpecError, match="controls messages, and not calls"):
+        check_nodes(load_source(source(CALLS)).spec, {"Node": ("n1",), "Db": ("db",)})
 
 
 ONCE = "    durable started: Bool = false\n"

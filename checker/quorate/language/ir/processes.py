@@ -14,6 +14,8 @@ from quorate.support.frozen import frozen
 IDLE = 0
 """The position of a thread that has not started, or has ended."""
 
+type FieldKind = Literal["variable", "local", "loop", "argument", "result"]
+
 
 @frozen
 class ThreadField:
@@ -25,7 +27,7 @@ class ThreadField:
 
     name: str
     variable: str
-    kind: Literal["variable", "local", "loop", "argument", "result"]
+    kind: FieldKind
     type: Type
     is_wrapped: bool
     span: Span = field(compare=False, repr=False)

@@ -14,7 +14,10 @@ _CLEANUP = (
     "move the body into a procedure, write `body() on timeout skip`, and clean up below it; a crash skips that too"
 )
 
-_STATEMENTS = {
+type _Table = dict[str, tuple[Habit, ...]]
+"""The habits for each message."""
+
+_STATEMENTS: _Table = {
     "a thread does not sleep for a given time": (
         Habit(rf"(?:await +)?(?:\w+\.)?[Ss]leep\(.*\){_END}|yield{_END}|wait +\d.*?{_END}", SLEEP, ("wait",)),
     ),
@@ -73,7 +76,7 @@ _STATEMENTS = {
     ),
 }
 
-_IN_PROCESS = {
+_IN_PROCESS: _Table = {
     "`await` is not a statement": (
         Habit(
             rf"await +{_CALLED}",
@@ -84,7 +87,7 @@ _IN_PROCESS = {
     )
 }
 
-_DECLARATIONS = {
+_DECLARATIONS: _Table = {
     "sequential code is a `process` or a `procedure`": (
         Habit(
             r"async +(?:def|function|fn)\b|func\b|thread\b|task\b|operation\b",

@@ -479,7 +479,8 @@ class Builder(Transformer[Any, Any]):
         if isinstance(called, s.Name):
             hint = f"call a procedure with parentheses: `{called.text}()`"
         elif isinstance(called, s.Method):
-            hint = "in a process, write `call` before the procedure of another node; use your own without a node; "
+            hint = "a role's procedure can be called only in that role, without a node before it; "
+            hint += "in a process, write `call` before that of another node; "
             hint += "for a condition, start the line with `require`"
         else:
             hint = "assign (`x := …`), or start the line with `require`, `let`, `pick` or `send`"

@@ -88,7 +88,7 @@ class ControlFlow:
             return self.bodies.elaborate_body(item.body, scope, kind)
         builder = GraphBuilder(self, start := Block(is_reached=True))
         has_pauses = procedure.role is not None and first_pause(self.symbols, procedure) is not None
-        result = None if procedure.result is None else ir.Binder("result", procedure.result, None, item.name.span)
+        result = result_binder(procedure, item.name.span)
         builder.add_procedure_body(procedure, scope, kind, Targets(Catch(Block()) if has_pauses else None), result)
         return () if has_pauses else self.unfold_atomic(start, item.name.span)
 
@@ -117,7 +117,7 @@ class GraphBuilder:
         self.bodies, self.symbols = flow.bodies, flow.symbols
         self.ex, self.report = flow.bodies.expressions, flow.symbols.report
         self.declared: set[int] = set()
-        self.parts: dict[int, tuple[str, PauseKey]] = {}
+        self.parts: dict[int, tuple[ir.FieldKind, PauseKey]] = {}
 
     def jump(self, target: Block | Place | Failure, then: Block | None = None) -> None:
         """End the block, and continue in another one."""
@@ -368,7 +368,8 @@ class GraphBuilder:
             result = self._add_remote_call(tree, handler, scope, catch, inside.uses, again)
         if isinstance(tree, s.RemoteCallStatement | s.WaitStatement):
             kind.progress.merge([])
-        word = tree.name if isinstance(tree, s.LetStatement) else getattr(tree, "variable", None)
+        word = tree.name if isinstance(tree, s.LetStatement) else None
+        word = tree.variable if isinstance(tree, s.RemoteCallStatement) else word
         variable = None if word is None else self._bind_result(word, result, handler, scope)
         if handler is not None and catch is not None:
             self.jump(after := Block(), catch.block)
@@ -431,7 +432,7 @@ class GraphBuilder:
         if pause is None and handler is not None:
             self._fail_no_timeout(called)
         values = [self._evaluate(*pair) for pair in zip(procedure.decl.parameters, invoke.arguments, strict=True)]
-        result = None if procedure.result is None else ir.Binder("result", procedure.result, None, called.span)
+        result = result_binder(procedure, called.span)
         self.jump(again, again)
         self.add_procedure(procedure, values, result, to if pause else Targets(), called.span)
         if handler is not None and to.catch is not None and not to.catch.is_used and to.catch.endless_wait is not None:
@@ -472,9 +473,7 @@ class GraphBuilder:
         values = [self._evaluate(*pair) for pair in zip(procedure.decl.parameters, given, strict=True)]
         new = (value for value, old in zip(values, given, strict=True) if value is not old)
         self.parts |= {value.uid: ("argument", key) for value in new if isinstance(value, ir.Local)}
-        result = None
-        if procedure.result is not None:
-            result = ir.Binder("result", procedure.result, None, tree.span, origin=ir.Origin.RESULT)
+        if (result := result_binder(procedure, tree.span, ir.Origin.RESULT)) is not None:
             self.parts[result.uid] = "result", key
         callee = None if procedure.role is None else values[0]
         request = Request(procedure.qualified, callee, tuple(values[callee is not None :]), not tree.without_faults)
@@ -486,6 +485,11 @@ class GraphBuilder:
         self.add_procedure(procedure, values, result, Targets(), tree.span)
         self.jump(Place("done", replied, key, timeout, request), replied)
         return result
+
+
+def result_binder(procedure: Procedure, span: Span, origin: ir.Origin | None = None) -> ir.Binder | None:
+    """A new name for the result of one use of a procedure, if it has one."""
+    return None if procedure.result is None else ir.Binder("result", procedure.result, None, span, origin=origin)
 
 
 def is_fixed(value: ir.Expr) -> bool:

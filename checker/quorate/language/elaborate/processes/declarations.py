@@ -228,7 +228,7 @@ class Processes:
 
     def _procedure_family(self, procedure: Procedure) -> StepFamily:
         assert procedure.decl is not None
-        role, word = procedure.role and procedure.role.name, procedure.item.name
+        role, word = procedure.role.name if procedure.role else None, procedure.item.name
         return self._family(word.text, role, procedure.decl.parameters, word, "procedure")
 
     def _family(self, name: str, role: str | None, given: Sequence[ir.Binder], word: s.Word, kind: str) -> StepFamily:
@@ -277,7 +277,7 @@ class Processes:
     def called_procedures(self) -> Iterator[ir.CalledProcedure]:
         for name, procedure in self._called.items():
             assert procedure.decl is not None
-            role, kinds = procedure.role and procedure.role.name, self.late.kinds_of(name)
+            role, kinds = procedure.role.name if procedure.role else None, self.late.kinds_of(name)
             receiver = next((t.show(kind.receiver) for kind in kinds if kind.receiver), None)
             parameters, messages = procedure.decl.parameters[role is not None :], tuple(kind.name for kind in kinds)
             yield ir.CalledProcedure(name, role, parameters, procedure.result, messages, receiver, procedure.span)

@@ -15,7 +15,7 @@ from quorate.language.elaborate.context import LateKind, Procedure, Role, Scope
 from quorate.language.elaborate.forall_statements import send_for_all_choices
 from quorate.language.elaborate.formulas.binders import bind_value_parameters, binder_use, self_binder
 from quorate.language.elaborate.formulas.coercions import read_type
-from quorate.language.elaborate.processes.bodies import ControlFlow, GraphBuilder, Targets
+from quorate.language.elaborate.processes.bodies import ControlFlow, GraphBuilder, Targets, result_binder
 from quorate.language.elaborate.processes.callees import byzantine_fault, has_effects, possible_callees
 from quorate.language.elaborate.processes.graph import Block, Request
 from quorate.language.elaborate.processes.heads import unused_name
@@ -169,8 +169,7 @@ class LateRequests:
         fields = (ir.FieldOf(message, name, type=read_type(type_), span=span) for name, type_ in decl.fields)
         values = (*[myself] * (procedure.role is not None), *fields)
         builder = GraphBuilder(self._flow, start := Block(is_reached=True))
-        result = procedure.result and ir.Binder("result", procedure.result, None, span, origin=ir.Origin.RESULT)
-        builder.add_procedure(procedure, values, result, Targets(), span)
+        builder.add_procedure(procedure, values, result_binder(procedure, span, ir.Origin.RESULT), Targets(), span)
         body = (*guards, *self._flow.unfold_atomic(start, span))
         step = ir.ProcessStep("late", procedure.qualified, procedure=procedure.qualified)
         action = ir.ActionDecl("on", span, "on", t.show(decl.receiver), (node, binder), body, decl.name)

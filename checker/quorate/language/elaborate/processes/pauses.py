@@ -58,8 +58,8 @@ def name_pauses(symbols: Symbols, role: Role, item: s.ActionItem) -> dict[PauseK
             message = "`idle` is the position of a thread that does not run"
             symbols.report.add("Q0204", message, tree.label.span, "choose another label")
         if label is None:
-            is_call = isinstance(tree, s.RemoteCallStatement)
-            name = unused_name(without_qualifier(tree.called.name.text) if is_call else "wait", taken)
+            base = "wait" if isinstance(tree, s.WaitStatement) else without_qualifier(tree.called.name.text)
+            name = unused_name(base, taken)
         else:
             seen[label] += 1
             name = label if labels[label] == 1 else unused_name(f"{label}_{seen[label]}", taken)

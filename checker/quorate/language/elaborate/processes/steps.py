@@ -96,7 +96,7 @@ class ThreadSteps:
         if kind not in ("start", "procedure"):
             self._report_guards(own, span)
         own = (*self._first_statements(place, kind), *own)
-        here = [ir.Require(test, span) for test in self.storage.is_at(place, span)]
+        here: list[ir.Statement] = [ir.Require(test, span) for test in self.storage.is_at(place, span)]
         if kind != "procedure":
             guards = role_guards(self.bodies, head.name, head.item.owner, self.scope)
             here = [*generated.correct_node_guards(self.bodies.symbols, self.scope.node), *here, *guards]
@@ -107,7 +107,7 @@ class ThreadSteps:
             report_misused_sent(self.bodies.symbols, (), body)
         pause = head.pauses[place.key].name if place.key else ""
         name = _NAMES[kind, place.kind].format(process=head.name, role=head.role, pause=pause)
-        called = place.request and place.request.procedure
+        called = place.request.procedure if place.request else None
         family = {"procedure": called, "timeout": f"{head.role}.timeout"}.get(kind) or head.qualified
         return ir.ActionDecl(
             name,

@@ -5,7 +5,7 @@ A field is blank wherever no later step reads it, so states do not differ in dea
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
-from typing import Literal, cast
+from typing import NoReturn
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -17,10 +17,12 @@ from quorate.language.elaborate.formulas.coercions import read_type
 from quorate.language.elaborate.processes.bodies import GraphBuilder, is_fixed
 from quorate.language.elaborate.processes.cells import cell_assignment, cell_declaration, cell_value
 from quorate.language.elaborate.processes.graph import Block, Fork, Place, reachable_from, successors
-from quorate.language.elaborate.processes.heads import ProcessHead, unused_name
+from quorate.language.elaborate.processes.heads import PauseKey, ProcessHead, unused_name
 from quorate.language.elaborate.processes.stored_types import StoredTypes, is_storable
 from quorate.language.traverse import Body, expressions, free_uids, statements, substitute
 from quorate.source import Span
+
+_LOCAL: tuple[ir.FieldKind, PauseKey] = "local", ()
 
 
 class Storage:
@@ -56,24 +58,23 @@ class Storage:
         taken, shared = set(self._head.variables), dict[object, ir.ThreadField]()
         for place in self.places:
             for uid in (uid for uid in self._live[place] if uid not in self._fields):
-                binder, (kind, key) = self._binders[uid], builder.parts.get(uid, ("local", ()))
+                binder, (kind, key) = self._binders[uid], builder.parts.get(uid, _LOCAL)
                 if (type_ := known[uid]) is None:
                     self._fail_not_storable(binder, place)
-                assert type_ is not None
                 if (same := (binder.span, binder.name, key, type_)) not in shared:
                     name = "node" if binder.name == "self" else binder.name
                     name = unused_name(f"{self._head.pauses[key].name}.{name}" if key else name, taken)
-                    shared[same] = self._declare(name, cast(Literal["local"], kind), type_, binder.span)
+                    shared[same] = self._declare(name, kind, type_, binder.span)
                 self._fields[uid] = shared[same]
 
-    def _declare(self, name: str, kind: Literal["local"], type_: t.Type, span: Span) -> ir.ThreadField:
+    def _declare(self, name: str, kind: ir.FieldKind, type_: t.Type, span: Span) -> ir.ThreadField:
         is_wrapped = not has_default(type_, self._symbols.orders.values())
         stored, variable = t.Option(type_) if is_wrapped else type_, f"{self._head.qualified}.{name}"
         blank = default_value(stored, span)
         self.variables[variable] = cell_declaration(variable, self._head.parameters, stored, blank, span)
         return ir.ThreadField(name, variable, kind, type_, is_wrapped, span)
 
-    def _fail_not_storable(self, binder: ir.Binder, place: Place) -> None:
+    def _fail_not_storable(self, binder: ir.Binder, place: Place) -> NoReturn:
         note = ("it is needed after this pause", place.key[-1])
         if any(isinstance(part, t.Message) for part in t.types_in(binder.type)):
             message, hint = "a thread cannot keep a message", "name the fields that you need with `let`"
