@@ -9,7 +9,7 @@ from quorate.conform.read.events import Json
 from quorate.conform.resolve.actions import message_parameter
 from quorate.conform.stepping.single_step import Driver, TakenStep
 from quorate.conform.stepping.trace_values import InvalidValue, default_value
-from quorate.interpret.display import element_name, from_value
+from quorate.interpret.display import element_name, from_value, to_value
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import State
 from quorate.interpret.process_events import describe_thread_variables, late_procedure, process_of, short_name
@@ -19,7 +19,7 @@ from quorate.scenarios.generation import Scenarios, Suite
 from quorate.scenarios.path_labels import PathLabels
 from quorate.scenarios.runs import CoverageGoal
 from quorate.scenarios.steps import Scenario
-from quorate.verdict import ShownValue
+from quorate.verdict import ShownValue, show
 from quorate.verdict.threads import ProcessEvent, Request
 
 _Goals = Sequence[CoverageGoal]
@@ -150,7 +150,9 @@ class _ScenarioWriter:
 
         call: dict[str, Json] = {"procedure": request.procedure}
         if request.callee is not None:
-            call["node"] = request.callee
+            role = next(each.type for each in self.spec.roles if each.name == request.role)
+            names = [show(to_value(domains, role, node)) for node in range(domains.size(role))]
+            call["node"] = trace_value(domains, role, names.index(request.callee))
         if request.arguments is not None:
             call["args"] = {x.name: value(x.type, dict(request.arguments)[x.name]) for x in called.parameters}
         if called.result is not None and result:

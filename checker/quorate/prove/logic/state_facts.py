@@ -91,7 +91,7 @@ class _EntryWriter:
         for process, field in (
             (x, field) for x in self.spec.processes for field in x.fields if field.variable == v.name
         ):
-            type_, keys = v.type, []
+            type_, keys = v.type, list[str]()
             while isinstance(type_, ty.Map) and len(keys) < len(process.parameters):
                 keys.append(self.format_key(type_.key))
                 type_ = type_.value

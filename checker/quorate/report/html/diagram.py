@@ -202,7 +202,7 @@ def step_lanes(trace: Trace) -> tuple[str, ...]:
 def _lane_of_step(step: Step, known: set[str], threads: Mapping[str, Sequence[str]]) -> str:
     if step.process is not None and step.process.kind != "fault":
         return LATE if step.process.thread is None else step.process.thread.name
-    if step.kind in ("crash", "stop") and step.node in threads:
+    if step.kind in ("crash", "stop") and step.node is not None and step.node in threads:
         return threads[step.node][0]
     if step.node is not None:
         return step.node
