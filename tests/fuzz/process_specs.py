@@ -64,7 +64,7 @@ class Generator:
 
     def atomic_procedure(self, name: str, variables: tuple[str, ...], writes: bool) -> Procedure:
         scope = Scope((*variables, "x"), variables, has_result=not writes or self.chance(0.5))
-        body = [Line("require", value=self.condition(scope))] * self.chance(0.2)
+        body = [Line("require", value=self.condition(scope))] * self.chance(0.1)
         if self.chance(0.15):
             body.append(Line("pick", picked := next(self.names), "0..1"))
             scope = scope.bind(picked)
@@ -90,11 +90,11 @@ class Generator:
         kind = self.one("wait", "global", "global", "global", "node", "pausing", "pausing")
         if kind == "wait" or not self.procedures[kind]:
             other = self.handler(scope, is_let=False) if self.chance(0.4) else None
-            return (Line("wait", value=self.one("", self.condition(scope)), other=other),), scope
+            return (Line("wait", value=self.one("", "", self.condition(scope)), other=other),), scope
         procedure = self.one(*self.procedures[kind])
         name = next(self.names) if procedure.has_result and self.chance(0.85) else ""
         line = Line("use" if kind == "pausing" else "call", name, self.number(scope), procedure=procedure)
-        if kind != "pausing" and self.chance(0.15):
+        if kind != "pausing" and self.chance(0.2):
             line = replace(line, has_faults=False)
         elif self.chance(0.65) and (kind != "pausing" or passes_timeout(procedure.body)):
             line = replace(line, other=self.handler(scope, is_let=bool(name)))
@@ -179,11 +179,11 @@ class Generator:
         guard = "disk != 2" if self.chance(0.15) else "true"
         changed = "disk" if guard != "true" else self.one(*FIELDS)
         body = (Line("require", value=f"{changed} == 2"), Line("assign", changed, "0"))
-        restart = (Line("assign", "disk", "(disk + 1) % 3"),) * ("crash" in self.faults and self.chance(0.3))
+        restart = (Line("assign", "disk", "(disk + 1) % 3"),) * ("crash" in self.faults and self.chance(0.5))
         limits = {
             "messages": self.one(0, 1, 1, 2),
             "timeouts": self.one(1, 2, 2, None),
-            "crashes": self.one(0, 1, 1, None),
+            "crashes": self.one(0, 1, 1, 2, None),
         }
         limits = {name: most for name, most in limits.items() if most is not None}
         lines = [line for process in processes for line in walk(process.body)]
