@@ -14,6 +14,9 @@ from quorate.interpret.interpreter import Interpreter, State
 from quorate.language.passes.pipelines import prepare_for_instance
 
 from tests.catalogue import seeds
+from tests.fuzz.accounts import Engine
+from tests.fuzz.campaign import Campaign
+from tests.fuzz.features import Feature
 from tests.fuzz.process_evaluator import VOLATILE, Evaluator, Program, World
 from tests.fuzz.process_specs import draw_program, program_text
 from tests.language.typed import spec
@@ -102,9 +105,21 @@ def first_difference(program: Program) -> str | None:
     return None
 
 
+@pytest.mark.costly(per_commit=20)
 @pytest.mark.slow
-@pytest.mark.parametrize("number", seeds(range(1_000), 20))
+@pytest.mark.parametrize("number", seeds(range(1_000), 100))
 def test_the_interpreter_has_the_behaviours_of_the_evaluator(number: int) -> None:
     program = draw_program(0, number)
     difference = first_difference(program)
     assert difference is None, f"{program_text(program)}\n{difference}"
+
+
+@pytest.mark.costly(per_commit=1)
+@pytest.mark.slow
+@pytest.mark.compiler
+@pytest.mark.parametrize("number", [14, 26, 45, 79])  # these have two nodes and few states
+def test_engines_agree(number: int) -> None:
+    campaign = Campaign(0, ["compiled_code_agrees", "reductions_agree"])
+    assert campaign.compare(number, "processes") is None
+    decided = campaign.accounts.decided
+    assert any(Feature.SYMMETRY in pair for pair in decided[Engine.NATIVE]) and decided[Engine.REDUCED]
