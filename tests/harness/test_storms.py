@@ -8,9 +8,11 @@ import quorate
 from quorate.harness import simulation
 from quorate.harness.plan import Request, kind_of
 from quorate.harness.plan_file import plan_text, read_plan
+from quorate.harness.tally import Tally
+from quorate.harness.trials import Job, try_job
 from quorate.harness.workloads import WORKLOADS
 
-from tests.harness.running import PROGRAMS, SPEC, prepare, python
+from tests.harness.running import PROGRAMS, SPEC, failure_of, prepare, python
 
 pytestmark = pytest.mark.slow
 
@@ -100,6 +102,19 @@ def test_a_storm_exceeds_neither_the_operations_nor_the_ranges_that_fit_them(tex
 )
 def test_only_long_storms_that_need_not_converge_end_without_the_calm(seed, options, has_calm):
     assert (storm(seed, without=("crash",), **options)[0].until is None) == has_calm
+
+
+def test_a_long_storm_with_an_unanswered_call_has_its_calm_and_fails():
+    mute = python(BUSY.replace("reply(", "dict("))
+    assert failure_of(mute, seed=1, calls=("bump",), without=("crash",)).kind == "no answer"
+
+
+@pytest.mark.parametrize("until", [None, 1.0])
+def test_the_gaps_count_the_runs_that_end_early(until):
+    campaign = prepare(python(""), seeds=1, without=("crash",))
+    tally = Tally(campaign)
+    tally.add(try_job(campaign.subject, campaign.subject.open_checker(), Job(next(campaign.plans()), until)))
+    assert ("recovery in the calm phase, which 1 of 1 run did not complete" in tally.list_gaps()) == bool(until)
 
 
 @pytest.mark.parametrize(("more_steps", "runs"), [(0, 20), (4, 40), (40, 100)])

@@ -58,11 +58,14 @@ class Clients:
         """Expect no reply to the calls of a node that has crashed."""
         self._waiting = {c: each for c, each in self._waiting.items() if each.node != node or not each.action}
 
+    @property
+    def unanswered_call(self) -> Request | None:
+        return next((each for each in self._waiting.values() if each.action), None)
+
     def check_calls_answered(self) -> None:
         """Raises NodeFailed."""
-        for request in self._waiting.values():
-            if request.action:
-                raise _no_answer(request, f"never replies to the call at {request.at:g} s, even in the calm phase")
+        if (request := self.unanswered_call) is not None:
+            raise _no_answer(request, f"never replies to the call at {request.at:g} s, even in the calm phase")
 
     def last_requests(self) -> Iterator[list[Request]]:
         """Return rounds of requests, of which the caller sends each before it asks for the next. Raises NodeFailed."""

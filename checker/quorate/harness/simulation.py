@@ -227,7 +227,8 @@ class _Simulation:
         if self.plan.storm is None or self.plan.storm.needs_calm or (workload and workload.level == "eventual"):
             return False
         is_suspect = any(host.unhandled or host.unread_since is not None for host in self.hosts.values())
-        return self.sent_on.total() > _LONG_RUN and not (is_suspect or self.hiding_crashes)
+        is_open = is_suspect or self.hiding_crashes or self.clients.unanswered_call
+        return self.sent_on.total() > _LONG_RUN and not is_open
 
     def _check_inputs_read(self) -> None:
         """Fail a node that has stopped reading. The spec would accept this, because a node may ignore messages."""

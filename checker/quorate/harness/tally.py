@@ -21,6 +21,7 @@ class Tally:
 
     campaign: Campaign
     runs: int = 0
+    early_ends: int = 0  # the runs that end before their last requests
     events: int = 0
     accepted_calls: int = 0
     succeeded: Counter[str] = field(default_factory=Counter)
@@ -36,6 +37,7 @@ class Tally:
     def add(self, trial: Trial) -> None:
         record = trial.record
         self.runs += 1
+        self.early_ends += record.until is not None
         self.events += trial.judgement.trace.events
         self.accepted_calls += record.accepted_calls
         self.succeeded.update(event["f"] for event in record.history if event["type"] == "ok")
@@ -105,6 +107,8 @@ class Tally:
         """Return a phrase for each thing that the runs do not cover, besides steps and branches."""
         campaign, spec = self.campaign, self.campaign.subject.spec
         yield "other orders of steps and faults: a bug can hide in a step or branch that runs have taken"
+        if self.early_ends:
+            yield f"recovery in the calm phase, which {self.early_ends:,} of {count(self.runs, 'run')} did not complete"
         if (workload := find_workload(campaign.first.workload)) is None:
             yield "the consistency of replies to clients, which `--workload` checks"
         elif refused := [f"`{kind}`" for kind in workload.members if not self.succeeded[kind]]:
