@@ -285,3 +285,12 @@ def test_each_use_of_a_component_has_its_own_threads_and_late_requests() -> None
     found = statuses(text + INSTANCE.format("App", 1, 1))
     assert found.pop("Apart") is Status.VIOLATED
     assert found == dict.fromkeys(("a::Holds", "a::Answered", "b::Holds", "b::Answered"), Status.HOLDS)
+
+
+@pytest.mark.parametrize(
+    ("line", "rest"),
+    [("assert Few: count < 2", ""), ("assert(count < 2)", ""), ("skip", "liveness Uses\n    eventually taken use\n")],
+)
+def test_a_request_that_changes_nothing_is_late_if_it_can_be_noticed(line: str, rest: str) -> None:
+    text = f"{HEAD}    process run\n        call use()\nprocedure use()\n    {line}\n{rest}"
+    assert [each.messages for each in load_source(Source("use.spec", text)).spec.called_procedures] == [("use",)]

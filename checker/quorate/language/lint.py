@@ -217,7 +217,7 @@ def _warn_of_crashes_without_effect(spec: ir.Spec) -> Iterator[Diagnostic]:
 
 
 def _warn_of_limits_without_effect(spec: ir.Spec) -> Iterator[Diagnostic]:
-    kinds = {action.kind for action in spec.actions}
+    kinds = {kind for action in spec.actions for kind in (action.kind, action.interrupts)}
     lacking = {
         "crashes": (
             not kinds & {"crash", "stop"},

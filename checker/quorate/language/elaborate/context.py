@@ -311,6 +311,8 @@ class Symbols:
     # kinds of messages that some formula mentions with `sent`
     kinds_read_as_sent: frozenset[str] = frozenset()
     words_read_as_sent: tuple[s.Word, ...] = ()
+    # the names after `after` and `taken`
+    observed_steps: frozenset[str] = frozenset()
     # the kinds of messages that are late requests, by name
     late_kinds: dict[str, LateKind] = field(default_factory=dict)
     # by qualified name: processes, the variables of their threads, and the first pause of procedures

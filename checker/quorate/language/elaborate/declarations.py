@@ -389,6 +389,9 @@ class Declarations:
         trees = [tree for tree in s.walk(self.items) if isinstance(tree, s.Sent | s.SentDomain)]
         symbols.words_read_as_sent = tuple(tree.message for tree in trees if not tree.flying)
         symbols.kinds_read_as_sent = frozenset(word.text for word in symbols.words_read_as_sent)
+        patterns = (step for tree in s.walk(self.items) if isinstance(tree, s.Taken) for step in tree.steps)
+        targets = [*(item.target for item in self._items_of_kind(s.AfterItem)), *(step.target for step in patterns)]
+        symbols.observed_steps = frozenset(".".join(word.text for word in target) for target in targets)
         symbols.only_handled = self._find_only_handled_kinds()
         enter_networks(self.expressions, [*self._items_of_kind(s.NetworkItem)], for_proofs=self.force_set)
 

@@ -261,7 +261,8 @@ class ActionDecl(Declared, HasOrigin):
     @property
     def prevents_deadlock(self) -> bool:
         """Whether a state in which the step is enabled is not a deadlock. Faults may never happen, so they do not."""
-        return self.kind in ("action", "timeout", "on", "heal") and not self.is_fault
+        is_own = self.kind in ("action", "timeout", "on", "heal") and not self.is_fault
+        return is_own or self.origin is Origin.DUE_FAULT
 
     @property
     def may_be_fair(self) -> bool:

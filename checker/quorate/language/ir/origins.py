@@ -42,6 +42,7 @@ class Origin(enum.Enum):
     SLOWING = enum.auto()  # the step after which slow steps wait, and the variable that it sets
     TURNS = enum.auto()  # the steps, the choice and the variable that make slow steps take turns
     BREAK_CONNECTIONS = enum.auto()
+    DUE_FAULT = enum.auto()  # a thread reaches `crash` or `stop` in a step that is no fault itself
     RESENDING = enum.auto()  # a message reappears on fair-lossy links, or all are lost
 
     # choices and names in a body

@@ -28,9 +28,9 @@ def with_limits(spec: ir.Spec, decl: ir.InstanceDecl, *, changes_only: bool = Fa
     Nor does it to one that only repeats messages on fair-lossy links, which may as well have stayed in transit.
     """
     limits = dict(decl.limits)
-    for name, kinds in ACTION_KINDS_BY_LIMIT.items():
+    for name in ACTION_KINDS_BY_LIMIT:
         if name in limits:
-            spec = _with_step_counter(spec, name, kinds, limits[name], changes_only)
+            spec = _with_step_counter(spec, name, limits[name], changes_only)
     if "messages" in limits:
         spec = _with_message_limit(spec, limits["messages"], changes_only)
     return spec
@@ -40,9 +40,9 @@ def _integer(value: int, span: Span) -> ir.Expr:
     return ir.Const(type=t.Int(), span=span, value=value)
 
 
-def _with_step_counter(spec: ir.Spec, name: str, kinds: tuple[str, ...], max_steps: int, changes_only: bool) -> ir.Spec:
-    """The spec with a counter of steps of these kinds, which cannot exceed `max_steps`."""
-    if not any(a.kind in kinds for a in spec.actions):
+def _with_step_counter(spec: ir.Spec, name: str, max_steps: int, changes_only: bool) -> ir.Spec:
+    """The spec with a counter of the steps that a limit counts, which cannot exceed `max_steps`."""
+    if not any(counts_action(name, action) for action in spec.actions):
         return spec
     span = spec.span
     type_ = t.Range(_integer(0, span), _integer(max_steps, span))

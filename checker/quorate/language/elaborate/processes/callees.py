@@ -94,10 +94,14 @@ def possible_callees(symbols: Symbols, role: Role, called: s.Apply | s.Method) -
 
 
 def has_effects(symbols: Symbols, procedure: Procedure) -> bool:
-    """Whether a procedure assigns or sends. Otherwise nobody could notice its late requests."""
-    return (
-        find_in_procedure(symbols, procedure, lambda x: isinstance(x, s.AssignStatement | s.SendStatement)) is not None
-    )
+    """Whether a procedure assigns, sends, asserts or is observed. Otherwise nobody could notice its late requests."""
+    is_observed = procedure.qualified in symbols.observed_steps
+    return is_observed or find_in_procedure(symbols, procedure, _is_effect) is not None
+
+
+def _is_effect(tree: s.Tree) -> bool:
+    is_assertion = isinstance(tree, s.CallStatement) and tree.name.text == "assert"
+    return is_assertion or isinstance(tree, s.AssignStatement | s.SendStatement | s.AssertStatement)
 
 
 def byzantine_fault(symbols: Symbols) -> s.FaultItem | None:

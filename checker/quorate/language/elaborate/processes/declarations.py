@@ -214,8 +214,8 @@ class Processes:
                 own.calls[action.qualified] = Member(action.parameters, uses)
             else:
                 family, values = own, uses
-            if step.failure is None:
-                family.members[action.qualified] = Member(action.parameters, values)
+            steps = family.members if step.failure is None else family.failing
+            steps[step.with_fault_name.qualified] = Member(action.parameters, values)
         return [step.action for step in found.steps if step.failure is None]
 
     def late_steps(self) -> Iterator[ir.ActionDecl]:
@@ -258,7 +258,14 @@ class Processes:
         for step in (step for _, found in self._finished(role) for step in found.steps):
             if step.failure is not None and (fault := faults.get(step.failure.kind)) is not None:
                 guards = len([*takewhile(lambda line: isinstance(line, ir.Require), fault.body)])
-                always = replace(fault, body=fault.body[guards:])
+                family = self.families[step.action.family_name]
+                own = family.ghost_updates and family.ghost_updates_for(step.with_fault_name, family.ghost_updates)
+                always = replace(
+                    fault,
+                    body=fault.body[guards:],
+                    ghost_updates=(*own, *fault.ghost_updates),
+                    origin=None if step.action.is_fault else ir.Origin.DUE_FAULT,
+                )
                 yield step.action, step.action.body, always, f"in {step.action.name}", step.failure.span
 
     # --- results ------------------------------------------------------------------------------------

@@ -1,6 +1,6 @@
 """Late requests: those that still take effect after their caller has timed out or crashed.
 
-They are messages of a `lossy, reordering` network of their own. A procedure that assigns or sends has one kind of them,
+They are messages of a `lossy, reordering` network of their own. A procedure with effects has one kind of them,
 or one for each calling role if links to its node can fail. A generated single role receives those of global procedures.
 """
 

@@ -28,6 +28,7 @@ class StepFamily:
     """The steps with one name. `head` has this name and the parameters that a spec can use, and no body.
 
     `members` has the steps by their qualified names. The fairness of a process is also that of its `calls`.
+    `failing` has the crashes and stops in which a step of this name ends. They also run its `ghost_updates`.
     With `is_aligned`, each step begins with the parameters of the head.
     """
 
@@ -35,9 +36,14 @@ class StepFamily:
     is_aligned: bool
     members: dict[str, Member] = field(default_factory=dict)
     calls: dict[str, Member] = field(default_factory=dict)
+    failing: dict[str, Member] = field(default_factory=dict)
+    ghost_updates: Body = ()
+
+    def _member(self, action: ir.ActionDecl) -> Member:
+        return (self.members | self.calls | self.failing)[action.qualified]
 
     def _values(self, action: ir.ActionDecl, *, after_step: bool) -> Mapping[ir.Binder, ir.Expr]:
-        member = self.members.get(action.qualified) or self.calls[action.qualified]
+        member = self._member(action)
         own = {a.uid: binder_use(b, b.span) for a, b in zip(member.parameters, action.parameters, strict=True)}
         values = (substitute(value, own) for value in member.values)
         is_old = after_step and member.reads_state
@@ -62,7 +68,7 @@ class StepFamily:
         """A match of the head as one of a step. Tests of arguments that the state holds join the condition."""
         where = self.formula_for(action, match.where, after_step=True)
         condition = match.condition and self.formula_for(action, match.condition, after_step=True)
-        if self.members[action.qualified].reads_state and free_uids(match.where):
+        if self._member(action).reads_state and free_uids(match.where):
             both = build.all_of([where, *filter(None, [condition])])
             return ir.StepMatch(action.qualified, build.boolean(True, where.span), both)
         return ir.StepMatch(action.qualified, where, condition)

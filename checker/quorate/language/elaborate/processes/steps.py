@@ -43,6 +43,11 @@ class ThreadStep:
     action: ir.ActionDecl
     failure: Failure | None = None
 
+    @property
+    def with_fault_name(self) -> ir.ActionDecl:
+        """The action under the name that it has when the fault is added."""
+        return replace(self.action, name=f"{self.failure.kind} in {self.action.name}") if self.failure else self.action
+
 
 @frozen
 class ThreadSteps:

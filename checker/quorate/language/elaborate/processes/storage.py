@@ -141,7 +141,9 @@ class Storage:
         for field in (field for field in self.live_fields(source) if field not in kept):
             blank = default_value(t.Option(field.type) if field.is_wrapped else field.type, span)
             found.append(cell_assignment(self.variables[field.variable], self._keys, blank, span))
-        return (*found, self.move_to(self.position_of(target), span)) if target is not source else tuple(found)
+        # A timeout that repeats its call may have left the position, so that a crash at a `sync` finds no request.
+        stays = target is source and source.kind != "call"
+        return tuple(found) if stays else (*found, self.move_to(self.position_of(target), span))
 
 
 def _is_result(uid: int, blocks: Sequence[Block]) -> bool:

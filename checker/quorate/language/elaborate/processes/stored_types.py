@@ -72,7 +72,7 @@ class StoredTypes:
     def _of_any(self, values: Iterable[ir.Expr], names: Names) -> t.Type:
         """A type for all of the values. An empty collection and `none` fit any type."""
         values = list(values)
-        telling = [value for value in values if isinstance(value, ir.Const) or not is_default(value)]
+        telling = [value for value in values if not _is_empty(value)]
         return reduce(_join, (self._of(value, names) for value in telling or values[:1]))
 
     def _of(self, expr: ir.Expr, names: Names) -> t.Type:
@@ -149,6 +149,11 @@ class StoredTypes:
 
 
 # --- types ------------------------------------------------------------------------------------------
+
+
+def _is_empty(expr: ir.Expr) -> bool:
+    """Whether an expression is a literal without any number in it."""
+    return _is_empty(expr.body) if isinstance(expr, ir.MapOf) else is_default(expr) and not isinstance(expr, ir.Const)
 
 
 def _has_integers(type_: t.Type) -> bool:

@@ -55,7 +55,8 @@ class Interruptions:
                 self.symbols.report.add("Q0430", message, step.span, "split it into several steps")
                 continue
             for number, (start, span) in enumerate(starts, start=1):
-                where = f"in {step.message or step.name}" + (f" at sync {number}" if len(starts) > 1 else "")
+                has_others = len(starts) > 1 or step.process_step is not None  # that of a thread can end in `crash`
+                where = f"in {step.message or step.name}" + f" at sync {number}" * has_others
                 yield from ((step, start, fault, where, span) for fault in faults)
 
     def statements_with_callees(self, body: Iterable[ir.Statement]) -> Iterator[ir.Statement]:

@@ -70,7 +70,7 @@ def _resolve_in_formula(ex: Expressions, word: s.Word) -> ir.MessageDecl:
         ex.report.error("Q0422", f"`{word.text}` has several kinds of late requests", word.span, hint)
     known = (symbols.names.get(word.text), *(role.members.get(word.text) for role in symbols.roles.values()))
     if any(isinstance(each, Procedure) for each in known) and not symbols.broken:
-        hint = "only a procedure that assigns or sends has them, and only if a `call` of it can time out"
+        hint = "only a procedure that assigns, sends or asserts has them, and only if a `call` of it can time out"
         ex.report.error("Q0422", f"`{word.text}` has no late requests", word.span, hint)
     return resolve_message(ex, word)
 

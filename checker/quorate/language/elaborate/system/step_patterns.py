@@ -34,7 +34,9 @@ class StepPatterns:
         found, symbols = [], self.ex.symbols
         for pattern, action in (self._resolve_pattern(each, "taken") for each in tree.steps):
             family = self.steps.families.get(action.qualified)
-            for each in (a for a in self.actions.values() if a is action or a.family_name == action.qualified):
+            failing = family.failing if family else {}
+            named = (a for a in self.actions.values() if a is action or a.family_name == action.qualified)
+            for each in (*named, *(a for a in self.actions.values() if a.qualified in failing)):
                 same = action if family else replace(action, parameters=each.parameters[: len(action.parameters)])
                 where, part = self._pattern_conditions(pattern, same, scope, "`taken`")
                 if part is not None and not is_about_steps(part):

@@ -232,15 +232,14 @@ def bounds_of(interpreter: Interpreter, spec: ir.Spec, without_end: frozenset[st
     instance = interpreter.instance
     sizes = instance.valuations[0].domains.sizes
     given = dict(instance.decl.limits)
-    kinds = {a.kind for a in spec.actions}
     unbounded = sorted(without_end)
     types = counted_types(spec, (spec.actions, spec.variables, spec.initially))
     counted = tuple(name for name in unbounded if ty.Order(name) in types)
     orders = {name: sizes[name] for name in unbounded if name not in counted}
     limits = {
         name: given[name]
-        for name, counted in ACTION_KINDS_BY_LIMIT.items()
-        if name in given and kinds.intersection(counted)
+        for name in ACTION_KINDS_BY_LIMIT
+        if name in given and any(counts_action(name, action) for action in spec.actions)
     }
     ranges = [part for part in walk_parts(without_unused_parts(spec)) if isinstance(part, ty.Range)]
     odd = {name for part in ranges if counter_type_name(part) is None for name in type_bounds_read(part.high)}
