@@ -55,6 +55,7 @@ MUTANTS = [
     ("rounds", "Node.tick", [("synchronous", "reordering"), (" and m.to.moved", "")]),
     ("sent_and_flying", "Node.on Ask", [(" or m.from in m.to.heard", "")]),
     ("sent_and_flying", "lose", [LOSSY]),
+    ("one_late_request", "OneIsLate by Api.crash", [("    require turn == none\n", ""), ("== t and", "!= none and")]),
 ]
 """A case, the step that breaks its proof, and the edits."""
 
