@@ -80,6 +80,37 @@ invariant AcceptedJobIsKept
 reachable AllRan
     forall p in Producer: exists w in Worker: p in w.ran
 
+# --- proof ----------------------------------------------------------------------------------------
+
+define is_kept(p in Producer) = job == p or p in expired or exists w in Worker: p in w.ran
+define will_finish(w in Worker) = w.work is finish and not w.work.finish.done
+define has_claim(w in Worker) = w.work.claim.done or w.work is load or will_finish(w)
+
+lemma ProducerEndsAfterLateRequest
+    forall p in Producer: p.enqueue is not idle => p.started
+    forall m in flying watch: m.p.started and m.p.enqueue is idle and not flying add(m.p)
+    forall m in flying add: m.p.started and m.p.enqueue is idle
+
+lemma WatcherSeesTheQueue
+    job != none => queued
+    forall p in Producer: p in watching and p.enqueue.is_queued.done and queued => p.enqueue.is_queued.result
+    forall p in Producer: p in watching and p.enqueue is add => not queued
+    forall m in flying add: m.p in watching => not queued
+
+lemma AddedJobIsKept
+    forall p in Producer: p.enqueue.add.result => p.enqueue.add.done and is_kept(p)
+
+lemma OneClaim
+    in_progress => queued
+    forall w in Worker: has_claim(w) => in_progress and not flying finish
+    forall v, w in Worker: has_claim(v) and has_claim(w) => v == w
+    forall m in flying finish: in_progress and copies(m) <= 1
+
+lemma OnlyJobsThatRanAreFinished
+    forall w in Worker: w.work.load.done and job != none => w.work.load.result == job
+    forall w in Worker: will_finish(w) and job != none => the job in w.ran
+    flying finish and job != none => exists w in Worker: the job in w.ran
+
 instance repaired
     Producer = 2
     Worker = 2

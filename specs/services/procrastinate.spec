@@ -60,6 +60,39 @@ invariant OneAtATime
 reachable AllSucceeded
     forall j in Job: status[j] == succeeded
 
+# --- proof ----------------------------------------------------------------------------------------
+
+define owns(w in Worker, j in Job) = status[j] == doing and owner[j] == w
+
+lemma OneJobIsDoing
+    forall j, k in Job: status[j] == doing and status[k] == doing => j == k
+
+lemma WorkerOwnsItsJob
+    forall w in Worker:
+        w.work.fetch_job.result != none => w.work.fetch_job.done and owns(w, the w.work.fetch_job.result)
+    forall w in Worker: w.work is running <=> w.work.job != none
+    forall w in Worker: w.work.job != none => owns(w, the w.work.job)
+    forall w in Worker:
+        w.work.finish_job.j != none =>
+            w.work is finish_job and not w.work.finish_job.done and owns(w, the w.work.finish_job.j)
+
+lemma OnlyDeadWorkersAreStalled
+    forall w in Worker: w.stopped => w.work is idle
+    forall s in Sweeper: s.sweep.stalled_worker.result != none => s.sweep.stalled_worker.result.stopped
+    forall s in Sweeper: s.sweep.retry_job.w != none => s.sweep.retry_job.w.stopped
+    forall m in flying retry_job: m.w.stopped
+
+# A live worker whose request is late gets no other job until that request has finished the first.
+lemma LateFinishBlocksTheQueue
+    forall m in flying finish_job: status[m.j] == todo => m.w.stopped
+    forall m in flying finish_job: m.w.stopped or owner[m.j] == m.w
+    forall m in flying finish_job:
+        status[m.j] == succeeded or
+            (m.w.work is not running and m.w.work is not finish_job and m.w.work.fetch_job.result == none)
+
+proof OneAtATime
+    from OneJobIsDoing, WorkerOwnsItsJob
+
 instance repaired
     Job = 2
     Worker = 3

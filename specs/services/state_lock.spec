@@ -70,6 +70,25 @@ reachable AllApplied
 terminal
     forall r in Run: r.apply is idle
 
+# --- proof ----------------------------------------------------------------------------------------
+
+lemma HolderHasTheLock
+    forall r in Run: r.apply.create_lock.result => lock == r and r.apply.create_lock.done
+    forall r in Run: r.holding => lock == r
+    forall r in Run: r.holding => r.apply is get_state or r.apply is put_state
+
+lemma StoredIsKept
+    forall r in Run: r.apply.put_state.result => r in resources
+
+# So a late DELETE cannot hit a lock that its own run still needs.
+lemma RunEndsAfterItsDelete
+    forall r in Run: r.apply is not idle => r.started
+    forall m in flying delete_lock: m.r.started
+    forall m in flying delete_lock: m.r.apply is idle or m.r.apply is delete_lock
+
+proof OneHolder
+    from HolderHasTheLock
+
 instance repaired
     Run = 3
     messages <= 1
