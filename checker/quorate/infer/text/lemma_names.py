@@ -83,7 +83,7 @@ def _candidate_names(spec: ir.Spec, clauses: Sequence[Implication]) -> Iterator[
                 yield f"{cause}IsClosed"
             case _ if alone and (opposite := _describe_literal(spec, negate_readably(first))) in causes[:number]:
                 yield f"{cause}Excludes{'Other' * (number == 1)}{opposite}"
-            case ir.Not(operand) if alone:
+            case ir.Not(operand) if alone and not as_position_test(spec, first):
                 yield f"{cause}Excludes{_describe_literal(spec, operand)}"
             case _:
                 yield f"{cause}Means{effect}"
@@ -160,6 +160,8 @@ def _describe_literal(spec: ir.Spec, literal: ir.Expr, verb: str = "") -> str:
             )
         case ir.Binary("<=>", left, right):
             return "Iff".join(_describe_literals(spec, (left, right)))
+        case ir.Quantified(_, (ir.Binder(domain=ir.BagItems() as messages),), _, ir.Const()):
+            return _subject(messages)
         case ir.Quantified(_, (first, *_), _, body):
             return _add_prefix("Quorum" if isinstance(first.type, ty.Quorum) else "", _describe_literal(spec, body))
         case ir.Binary("in", ir.Construct(type=ty.Message(name))):
