@@ -93,7 +93,8 @@ lemma ProducerEndsAfterLateRequest
 
 lemma WatcherSeesTheQueue
     job != none => queued
-    forall p in Producer: p in watching and p.enqueue.is_queued.done and queued => p.enqueue.is_queued.result
+    forall p in Producer:
+        p in watching and p.enqueue.is_queued.done and queued => p.enqueue.is_queued.result
     forall p in Producer: p in watching and p.enqueue is add => not queued
     forall m in flying add: m.p in watching => not queued
 

@@ -69,7 +69,8 @@ lemma OneJobIsDoing
 
 lemma WorkerOwnsItsJob
     forall w in Worker:
-        w.work.fetch_job.result != none => w.work.fetch_job.done and owns(w, the w.work.fetch_job.result)
+        w.work.fetch_job.result != none =>
+            w.work.fetch_job.done and owns(w, the w.work.fetch_job.result)
     forall w in Worker: w.work is running <=> w.work.job != none
     forall w in Worker: w.work.job != none => owns(w, the w.work.job)
     forall w in Worker:
@@ -78,7 +79,8 @@ lemma WorkerOwnsItsJob
 
 lemma OnlyDeadWorkersAreStalled
     forall w in Worker: w.stopped => w.work is idle
-    forall s in Sweeper: s.sweep.stalled_worker.result != none => s.sweep.stalled_worker.result.stopped
+    forall s in Sweeper:
+        s.sweep.stalled_worker.result != none => s.sweep.stalled_worker.result.stopped
     forall s in Sweeper: s.sweep.retry_job.w != none => s.sweep.retry_job.w.stopped
     forall m in flying retry_job: m.w.stopped
 
@@ -88,7 +90,8 @@ lemma LateFinishBlocksTheQueue
     forall m in flying finish_job: m.w.stopped or owner[m.j] == m.w
     forall m in flying finish_job:
         status[m.j] == succeeded or
-            (m.w.work is not running and m.w.work is not finish_job and m.w.work.fetch_job.result == none)
+            (m.w.work is not running and m.w.work is not finish_job and
+                m.w.work.fetch_job.result == none)
 
 proof OneAtATime
     from OneJobIsDoing, WorkerOwnsItsJob
