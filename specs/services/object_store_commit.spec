@@ -44,7 +44,7 @@ action commit(w in Writer)
 
 # The store handles the PUT, but its answer is lost. The writer tries again. Left out is a PUT that
 # arrives after the writer has moved on: by then the object exists, so the store refuses it. With
-# a plain PUT or with deletes, model such late requests too (docs/language/traps.md).
+# a plain PUT or with deletes, write a process, whose requests can be late (state_lock.spec).
 timeout lose_answer(w in Writer)
     require w.phase == putting
     put(w)

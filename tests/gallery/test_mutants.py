@@ -242,15 +242,19 @@ def test_every_fair_step_is_needed(path: Path) -> None:
 
 
 def less_fair(spec: ir.Spec) -> Iterator[tuple[str, ir.Spec]]:
-    """The spec without the fairness of one step, and with weak instead of strong fairness."""
-    for i, action in enumerate(spec.actions):
-        fairness = action.fairness
-        if fairness is not None:
-            others = {"removed": None, "weakened": replace(fairness, strength="weak")}
-            for change, other in others.items():
-                if other != fairness:
-                    actions = (*spec.actions[:i], replace(action, fairness=other), *spec.actions[i + 1 :])
-                    yield f"{action.qualified} {change}", replace(spec, actions=actions)
+    """The spec without the fairness of one step or process, and with weak instead of strong fairness."""
+
+    def owner(action: ir.ActionDecl) -> str:
+        return (action.process_step and action.process_step.process) or action.qualified
+
+    changes = {"removed": lambda _: None, "weakened": lambda fairness: replace(fairness, strength="weak")}
+    for name in dict.fromkeys(owner(action) for action in spec.actions if action.fairness):
+        for change, less in changes.items():
+            actions = tuple(
+                replace(a, fairness=less(a.fairness)) if a.fairness and owner(a) == name else a for a in spec.actions
+            )
+            if actions != spec.actions:
+                yield f"{name} {change}", replace(spec, actions=actions)
 
 
 def is_violated(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
