@@ -140,6 +140,7 @@ AFTER_A_PROCESS = {
     "    require b except guarded": "Q0201 unknown step `guarded`",
     "fair Node.timeout": "Q0426 a fault may happen",
     "invariant I\n    forall n in Node: n.run.v < 2": "Q0477 only lemmas and proofs",
+    "    process other\n        busy: wait\ninvariant I\n    forall n in Node: n.other == busy": "Q0201 other is busy",
     "invariant I\n    not sent put": "Q0477 only lemmas and proofs",
     "invariant I\n    not flying get": "Q0422 has no late requests",
     "lemma L\n    forall n in Node: n.run.w < 2": "Q0206 keeps no `w`",

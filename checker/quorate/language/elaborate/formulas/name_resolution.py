@@ -151,8 +151,14 @@ def _fail_procedure_as_value(ex: Expressions, text: str, span: Span) -> NoReturn
     known = (ex.symbols.names.get(text), *(role.members.get(text) for role in ex.symbols.roles.values()))
     if any(isinstance(each, Procedure) and each.item.result is not None for each in known):
         hint = f"give its result a name in a line of its own: `let x = {text}(…)`, or `let x = call {text}(…)`"
+        hint += "; a property needs a `define` instead"
         ex.report.error("Q0304", f"the procedure `{text}` cannot be part of an expression", span, hint)
     ex.report.error("Q0304", f"`{text}` is a procedure and has no value", span, hint)
+
+
+def _process_with_label(ex: Expressions, text: str) -> str | None:
+    heads = ex.symbols.processes.values()
+    return next((head.name for head in heads if any(pause.label == text for pause in head.pauses.values())), None)
 
 
 def fail_undeclared_name(ex: Expressions, word: s.Word, what: str, scope: Scope) -> NoReturn:
@@ -167,6 +173,8 @@ def fail_undeclared_name(ex: Expressions, word: s.Word, what: str, scope: Scope)
         otherwise = f"`{word.text}` can only start a line of a `liveness` property; within it, write `P leads to Q`"
     elif word.text in symbols.not_values:
         otherwise = f"`{word.text}` is {symbols.not_values[word.text]}, which has no value"
+    elif thread := _process_with_label(ex, word.text):
+        otherwise = f"`{word.text}` is a position of `{thread}`, and not a value: write `….{thread} is {word.text}`"
     elif what == "name" and is_element_name(word.text, sorts):
         otherwise = "elements have names only in instances: use a quantifier, or declare a constant"
         if word.span.source.host is not None:
