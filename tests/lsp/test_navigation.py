@@ -27,9 +27,9 @@ WITHOUT_COMPONENTS = [each for each in ALL if "\ncomponent " not in each.values[
 PREDEFINED = {*TYPES, *VALUES - {"self"}, *BUILTIN_FUNCTIONS, *OVERRIDABLE_FUNCTIONS} | word_set(
     """next prev moved reaches majority Deadlock on lose heal crashes timeouts partitions messages lossy duplicating
     reordering fifo breaking synchronous crash stop byzantine partition link fair restart synced queued any copies
-    ahead positions initially auto interpreter plain reduced every step"""
+    ahead positions initially auto interpreter plain reduced every step idle done"""
 )
-GENERATED = word_set("self from to stopped crash stop")
+GENERATED = word_set("self from to stopped crash stop timeout")
 
 
 def identifiers(index: Index) -> list[Span]:
