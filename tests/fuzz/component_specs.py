@@ -48,7 +48,8 @@ def outer_text(inner: ir.Spec, file: str, alias: str, rng: Random) -> str:
     names = _outer_names(inner, alias, {*bound, *constants})
     hostile = sorted(_local_names(items) - {word for line in instance.lines for word in _WORD.findall(line.span.text)})
     members = [name for name in hostile if inner.roles and rng.random() < 0.5]
-    for name in (role.name for role in inner.roles):
+    generated = {procedure.receiver for procedure in inner.called_procedures if procedure.role is None}
+    for name in (role.name for role in inner.roles if role.name not in generated):
         if name in bound:
             lines += [f"{'single ' * roles[name].single}role {name}"]
             lines += [f"    {fault.span.text}" for fault in _faults(roles[name])]
@@ -96,6 +97,7 @@ def with_group_lines(spec: ir.Spec) -> str:
     """The text of the spec with each kind of line that is about many steps."""
     text = re.sub(r"^(single )?role .*\n", r"\g<0>    require true\n", spec.source.text, flags=re.M)
     steps = [action for action in spec.actions if action.kind in ("action", "timeout", "on")]
+    steps = [step for step in steps if step.process_step is None or step.process_step.kind != "late"]
     lines = sorted({f"fair {step.role}" for step in steps if step.role})
     if any(step.kind == "on" for step in steps):
         lines += ["strongly fair handlers"]
