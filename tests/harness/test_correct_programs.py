@@ -238,6 +238,20 @@ def test_an_unhandled_exception_is_not_hidden_by_shorter_runs(tested, monkeypatc
     assert "KeyError: 'peer'" in verdict.run.judgement.doubt
 
 
+@pytest.mark.parametrize(
+    ("answer", "clients", "most_messages", "sign"),
+    [
+        ('elif kind != "Tell" and now < 26: reply(id=now)', {"workload": "unique-ids"}, 140, "a last request"),
+        ("elif kind == 'bump': state[line['src']] = now < 12 and reply()", {"calls": ("bump",)}, 116, "the call at"),
+    ],
+)
+def test_an_overdue_reply_is_not_hidden_by_shorter_runs(tested, monkeypatch, answer, clients, most_messages, sign):
+    monkeypatch.setattr(simulation, "MAX_MESSAGES", most_messages)
+    verdict = tested(python(BEATS.replace("count=0", "count=len(state)") + answer), **clients)
+    assert verdict.outcome is quorate.Outcome.UNKNOWN, quorate.as_text(verdict)
+    assert sign in verdict.run.judgement.doubt
+
+
 def test_a_doubtful_deviation_is_not_hidden_by_shorter_runs(tested, monkeypatch):
     monkeypatch.setattr(simulation, "MAX_MESSAGES", 100)
     monkeypatch.setattr(Recording, "describe_doubt", lambda *_: "the node may answer late")

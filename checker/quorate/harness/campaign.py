@@ -170,7 +170,7 @@ class _Tester:
             return False
         trace = trial.judgement.trace
         is_stuck = trace.answer is not Conforms.YES and (trace.fault or trace.deviations or not trace.cut)
-        if overrun.hides_exception or is_stuck:  # a shorter run may lack this sign of a bug
+        if overrun.hides_failure or is_stuck:  # a shorter run may lack this sign of a bug
             return False
         if statistics.median(trial.record.trace.times) > _BURST * overrun.time:
             return False

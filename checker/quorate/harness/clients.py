@@ -18,6 +18,7 @@ class Clients:
     def __init__(self, plan: Plan) -> None:
         self.history: list[Json] = []
         self.has_last_reads = False  # the history ends with them, so that they can show all of its changes
+        self.is_retrying = False  # a round of last requests has not been enough
         self._plan, self._workload = plan, find_workload(plan.workload)
         self._waiting: dict[str, Request] = {}  # by client
         self._ids: dict[str, int] = {}  # the `msg_id` of each client's request
@@ -106,7 +107,9 @@ class Clients:
             yield list(requests.values())
             silent = [node for node in servers if node not in self._last_replies]
             refusing = [node for node in servers if "ok" not in self._last_replies.get(node, ())]
-            if not silent and len(refusing) < (1 if self._workload.level == "eventual" else len(servers)):
+            most_refusing = 0 if self._workload.level == "eventual" else len(servers) - 1
+            self.is_retrying = bool(silent) or len(refusing) > most_refusing
+            if not self.is_retrying:
                 return
         what = "never replies to" if silent else "never succeeds with"
         raise _no_answer(

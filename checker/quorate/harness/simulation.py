@@ -8,7 +8,7 @@ import os
 import tempfile
 from bisect import bisect_left
 from collections import Counter
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
@@ -67,12 +67,12 @@ class Program:
 class Overrun:
     """A limit of the harness that has ended a run at this time. It is no failure of the program.
 
-    It `hides_exception` if a node has not yet handled the exception of a task, so that the run might have failed.
+    It `hides_failure` if a node is overdue with something, so that the run might have failed if it had gone on.
     """
 
     time: float
     message: str
-    hides_exception: bool
+    hides_failure: bool
 
 
 class _LimitReached(Exception):
@@ -196,7 +196,7 @@ class _Simulation:
         except NodeFailed as failed:
             failure = NodeFailure(failed.kind, failed.node, self.now, failed.message, failed.line)
         except _LimitReached as reached:
-            left = [f"; {h.name} has not yet handled {h.unhandled[1]}" for h in self.hosts.values() if h.unhandled]
+            left = [f"; {each}" for each in self._describe_overdue()]
             overrun = Overrun(self.now, f"by {self.now:.3g} s, {reached}{''.join(left[:1])}", bool(left))
         finally:
             for host in self.hosts.values():
@@ -229,6 +229,20 @@ class _Simulation:
         is_suspect = any(host.unhandled or host.unread_since is not None for host in self.hosts.values())
         is_open = is_suspect or self.hiding_crashes or self.clients.unanswered_call
         return self.sent_on.total() > _LONG_RUN and not is_open
+
+    def _describe_overdue(self) -> Iterator[str]:
+        """Return what fails the run if it stays so. Until the middle of the calm, faults explain a lack of answers."""
+        hosts, middle = self.hosts.values(), self.plan.seconds + self.plan.calm / 2
+        yield from (f"{host.name} has not yet handled {host.unhandled[1]}" for host in hosts if host.unhandled)
+        if self.now <= middle:
+            return
+        for host in hosts:
+            if host.unread_since is not None and host.unread_since <= middle:
+                yield f"{host.name} has left input unread since {host.unread_since:g} s"
+        if call := self.clients.unanswered_call:
+            yield f"{call.node} has not yet replied to the call at {call.at:g} s"
+        if self.clients.is_retrying:
+            yield "a last request has not yet succeeded"
 
     def _check_inputs_read(self) -> None:
         """Fail a node that has stopped reading. The spec would accept this, because a node may ignore messages."""

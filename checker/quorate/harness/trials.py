@@ -110,7 +110,7 @@ def try_job(subject: Subject, checker: RunChecker, job: Job) -> Trial:
         for crash in trial.record.hiding_crashes:
             plan = _without_crashes_from(crash, trial.record.plan)
             record = simulate(subject.spec, program, plan)
-            if record.failure is not None or (record.overrun is not None and record.overrun.hides_exception):
+            if record.failure is not None or (record.overrun is not None and record.overrun.hides_failure):
                 return _judge(subject, checker, replace(job, plan=plan), record)
     return trial
 
