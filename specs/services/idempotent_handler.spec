@@ -78,6 +78,36 @@ invariant CompletedIsCharged
 reachable Completed
     forall k in Key: records[k] == completed
 
+# --- proof ----------------------------------------------------------------------------------------
+
+define has_inserted(t in Thread) =
+    Payments.serve(t).insert_payment.result or Payments.serve(t) is charge_card
+
+lemma ChargedBeforeCompleted
+    forall t in Thread:
+        Payments.serve(t).charge_card.done and Payments.serve(t).job != none =>
+            charges[the Payments.serve(t).job] > 0
+    forall k in Payments.done: charges[k] > 0
+    forall t in Thread:
+        Api.handle(t).outcome.done or Api.handle(t) is save_2 =>
+            Api.handle(t).key == none or the Api.handle(t).key in Payments.done
+    forall m in flying save: m.status == completed => m.k in Payments.done
+
+lemma OneThreadInserts
+    forall t in Thread:
+        Payments.serve(t).insert_payment.result => Payments.serve(t).insert_payment.done
+    forall t in Thread, k in Key: has_inserted(t) and Payments.serve(t).job == k => k in payments
+    forall t, u in Thread, k in Key:
+        has_inserted(t) and has_inserted(u) and
+        Payments.serve(t).job == k and Payments.serve(u).job == k => t == u
+
+lemma OnlyThatThreadCharges
+    forall k in Key: charges[k] + copies(flying charge_card(k)) <= 1
+    forall k in Key: charges[k] > 0 or flying charge_card(k) => k in payments
+    forall t in Thread, k in Key:
+        has_inserted(t) and Payments.serve(t).job == k =>
+            not flying charge_card(k) and (charges[k] == 0 or Payments.serve(t).charge_card.done)
+
 instance repaired
     Key = 1
     Thread = 2
