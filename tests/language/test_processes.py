@@ -295,3 +295,45 @@ def test_each_use_of_a_component_has_its_own_threads_and_late_requests() -> None
 def test_a_request_that_changes_nothing_is_late_if_it_can_be_noticed(line: str, rest: str) -> None:
     text = f"{HEAD}    process run\n        call use()\nprocedure use()\n    {line}\n{rest}"
     assert [each.messages for each in load_source(Source("use.spec", text)).spec.called_procedures] == [("use",)]
+
+
+PICKING = """spec Picking
+single role Api
+    durable jobs: Set[0..1] = {{}}
+    durable took: Bool = false
+    procedure take(least in 0..1)
+        pick job in jobs where job >= least
+    procedure take_any()
+        take(0)
+    action submit
+        jobs := {{1}}
+    process run
+{}
+instance i
+    allow deadlock
+"""
+
+
+@pytest.mark.parametrize(
+    ("lines", "fails"),
+    [
+        ("wait\ntook := true\npick job in jobs", True),
+        ("wait\npick job in 0..1 where job in jobs", True),
+        ("wait\nif not took\n    take_any()", True),
+        ("wait until took on timeout take(1)", True),
+        ("while true\n    pick job in jobs\n    jobs := {}\n    wait", True),
+        ("pick job in jobs\ntake_any()\nwait", False),
+        ("wait until jobs != {}\npick job in jobs\ntake(job)", False),
+        ("wait\npick a, b in 0..1 where a < b", False),
+        ("wait\nfor job in jobs\n    wait", False),
+    ],
+)
+def test_a_pick_without_a_choice_after_a_pause_is_an_error_of_the_run(lines: str, fails: bool) -> None:
+    spec = load_source(Source("picking.spec", PICKING.format(textwrap.indent(lines, " " * 8)))).spec
+    verdict = check(spec, first(spec), Options(threads=1), engine=engine_named("interpreter"))
+    assert ["has no choice after a pause" in each.message for each in verdict.violations] == [True] * fails
+
+
+def test_a_procedure_that_picks_after_a_pause_counts_as_used() -> None:
+    loaded = load_source(Source("picking.spec", PICKING.format("        wait\n        take_any()")))
+    assert [each.message for each in loaded.warnings if each.code == "Q0806" and "procedure" in each.message] == []

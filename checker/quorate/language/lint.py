@@ -174,8 +174,9 @@ def _warn_of_unused_callables(spec: ir.Spec) -> Iterator[Diagnostic]:
             name = definition.name.split(".")[-1]
             hint = "remove it, or use it; `quorate infer` can also build lemmas from it"
             yield _warning("Q0806", f"the definition `{name}` is not used", definition.span, hint)
-    for procedure in spec.procedures:
-        if procedure.name not in invoked:
+    lines = {s.span for action in spec.actions if action.process_step for s in statements(action.body)}
+    for procedure in spec.procedures:  # a step of a thread can have a copy of its lines
+        if procedure.name not in invoked and lines.isdisjoint(s.span for s in procedure.body):
             name = procedure.name.split(".")[-1]
             yield _warning("Q0806", f"the procedure `{name}` is not used", procedure.span, "remove it, or call it")
 

@@ -33,6 +33,8 @@ def unwrap(option: Eval, expr: ir.Unwrap, spec: ir.Spec) -> Eval:
         if union.untagged:
             what = f"`{field.operand.span.text}` is not a value of `{ty.show(union.members[field.field])}`"
     code, what = (FAILED_ASSERTION, f"the assertion `{expr.assertion}` is false") if expr.assertion else ("Q0601", what)
+    if expr.origin is ir.Origin.HAS_CHOICE:
+        what = f"`{expr.assertion}` has no choice after a pause: test for one first, with `if` or `wait until`"
     if isinstance(expr.type, ty.Entry):
         code, what = "Q0602", f"a key in `{expr.span.text}` is outside of `{ty.show(expr.type.key)}`"
 

@@ -63,6 +63,7 @@ class Origin(enum.Enum):
     BOUND = enum.auto()  # where an unbounded type ends in an instance; also each read of it, and its assumptions
 
     # formulas
+    HAS_CHOICE = enum.auto()  # the assertion before a `pick` that follows a pause
     TAKEN = enum.auto()
     SENT = enum.auto()  # a read of the sent messages for a formula, and not to send or receive one
 

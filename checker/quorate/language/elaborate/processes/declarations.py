@@ -15,12 +15,13 @@ from quorate.language.elaborate.processes.graph import Block, Place, Request
 from quorate.language.elaborate.processes.heads import ProcessHead, unused_name
 from quorate.language.elaborate.processes.late_requests import LateRequests, PendingRequest
 from quorate.language.elaborate.processes.pauses import name_pauses
+from quorate.language.elaborate.processes.picks import CheckedPicks
 from quorate.language.elaborate.processes.step_names import Member, StepFamily
 from quorate.language.elaborate.processes.steps import ThreadStep, ThreadSteps
 from quorate.language.elaborate.processes.storage import Storage
 from quorate.language.elaborate.processes.stored_types import StoredTypes
 from quorate.language.elaborate.statements import BodyKind
-from quorate.language.elaborate.system.interruptions import CrashPoint
+from quorate.language.elaborate.system.interruptions import CrashPoint, Interruptions
 from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.elaborate.type_trees import check_storable, elaborate_type
 from quorate.language.ir import build
@@ -135,7 +136,9 @@ class Processes:
         symbols.thread_variables |= storage.variables
         for request in filter(None, (place.request for place in storage.places)):
             self._called[request.procedure] = symbols.procedure_symbol(request.procedure)
-        steps = ThreadSteps(self._bodies, self.late, head, role, of_node, storage, fairness, self._called)
+        loops = {uid for uid, (part, _) in builder.parts.items() if part == "loop"}
+        picks = CheckedPicks(Interruptions(symbols, role), loops)
+        steps = ThreadSteps(self._bodies, self.late, head, role, of_node, storage, fairness, self._called, picks)
         all_steps = tuple(steps.all_steps())
         self._bodies.check_step_accesses(scope.reads, role, in_thread=True)
         requests = {place: _stored_request(storage, place) for place in storage.places if place.kind == "call"}

@@ -55,7 +55,7 @@ def elaborate_elements(ex: Expressions, binding: s.Binding, scope: Scope) -> Ele
         shorter = build.set_operation("minus", left, build.set_of(domain.type, [binder_use(element, span)], span))
     is_exhausted = build.compare(left, "==", default_value(left.type, span))
     take = first, ir.Let(rest, shorter, span)
-    return Elements(rest, ir.Let(rest, domain, span), take, is_exhausted, _may_be_empty(written), names.scope)
+    return Elements(rest, ir.Let(rest, domain, span), take, is_exhausted, may_be_empty(written), names.scope)
 
 
 def _first_position(sequence: t.Seq, span: Span) -> ir.Expr:
@@ -64,7 +64,7 @@ def _first_position(sequence: t.Seq, span: Span) -> ir.Expr:
     return ir.Const(1, type=t.Int(), span=span)
 
 
-def _may_be_empty(binder: ir.Binder) -> bool:
+def may_be_empty(binder: ir.Binder) -> bool:
     match binder.domain, binder.type:
         case (None, t.Sort() | t.Order() | t.Enum() | t.Bool()) | (ir.SetLiteral((_, *_)) | ir.SeqLiteral((_, *_)), _):
             return False

@@ -11,6 +11,7 @@ from quorate.language.elaborate.formulas.binders import binder_use
 from quorate.language.elaborate.processes.graph import Block, Failure, Place, Request, Unfolding
 from quorate.language.elaborate.processes.heads import ProcessHead
 from quorate.language.elaborate.processes.late_requests import LateRequests
+from quorate.language.elaborate.processes.picks import CheckedPicks
 from quorate.language.elaborate.processes.storage import Storage
 from quorate.language.elaborate.role_guards import role_guards
 from quorate.language.elaborate.statements import BodyElaborator
@@ -61,6 +62,7 @@ class ThreadSteps:
     storage: Storage
     fairness: ir.Fairness | None
     procedures: Mapping[str, Procedure]
+    picks: CheckedPicks
 
     def all_steps(self) -> Iterator[ThreadStep]:
         for place in self.storage.places:
@@ -100,6 +102,7 @@ class ThreadSteps:
         head, span = self.head, self._span(place)
         if kind not in ("start", "procedure"):
             self._report_guards(own, span)
+            own = self.picks.add_checks(own)
         own = (*self._first_statements(place, kind), *own)
         here: list[ir.Statement] = [ir.Require(test, span) for test in self.storage.is_at(place, span)]
         if kind != "procedure":

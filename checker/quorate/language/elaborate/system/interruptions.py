@@ -78,12 +78,12 @@ class Interruptions:
             if self.is_sync(statement):
                 yield body[:i], statement.span
             elif any(map(self.is_sync, self.statements_with_callees([statement]))):
-                for entry, inner in self._nested_bodies(statement):
+                for entry, inner in self.nested_bodies(statement):
                     yield from (
                         ((*body[:i], *entry, *start), span) for start, span in self._prefixes_before_syncs(inner)
                     )
 
-    def _nested_bodies(self, statement: ir.Statement) -> Iterator[tuple[Body, Body]]:
+    def nested_bodies(self, statement: ir.Statement) -> Iterator[tuple[Body, Body]]:
         """The bodies in an `if` or a call, each with the statements that enter it."""
         if isinstance(statement, ir.Invoke):
             called = self.symbols.procedure(statement.procedure)
