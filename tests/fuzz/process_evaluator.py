@@ -228,7 +228,7 @@ class Evaluator:
                 yield after._replace(values=after.values | changes)
 
     def is_stuck(self, world: World) -> bool:
-        """Whether only faults can happen. The timeout of a call is a fault, and so is a step that ends in one."""
+        """Whether only faults can happen. The timeout of a call is a fault, but that of a `wait` is not."""
         return all(name in ("lose", "call timeout", *self.program.faults) for name, _ in self.steps(world))
 
     def steps(self, world: World) -> Iterator[tuple[str, World]]:
@@ -271,11 +271,11 @@ class Evaluator:
                 yield from self.end_steps(name, world._replace(late=late), thread, outcomes)
 
     def end_steps(self, name: str, world: World, thread: tuple, outcomes: Iterator) -> Iterator[tuple[str, World]]:
-        """The steps with these outcomes. One that ends in `crash` or `stop` has that name."""
+        """The steps with these outcomes. One that ends in `crash` or `stop` keeps its name."""
         for values, stack in outcomes:
             if stack and (fault := stack[-1].phase) in self.program.faults:
                 yield from (
-                    (fault, after) for after in self.fail(self.store(world, thread, values, ()), thread[0], fault)
+                    (name, after) for after in self.fail(self.store(world, thread, values, ()), thread[0], fault)
                 )
             else:
                 yield name, self.store(world, thread, values, stack)
