@@ -234,6 +234,60 @@ def test_a_failed_scenario_says_what_the_thread_can_do(lines, message):
     assert message in result.message
 
 
+FORGETFUL = """spec Forgetful
+sort Node
+sort Thread
+state saved: 0..2 = 0
+
+procedure put(value in 1..2): 1..2
+    saved := min(value, 1)
+    return value
+
+role Node
+    process write(t in Thread)
+        pick k in 1..2
+        call put(k)
+
+instance two
+    Node = 1
+    Thread = 2
+    messages <= 2
+"""
+ONE, TWO = "n0 write(t0); picks k = 1", "n0 write(t1); picks k = 2"
+
+
+@pytest.mark.parametrize(
+    ("lines", "holds"),
+    [
+        ([ONE, "put", "put(1) returns 1"], True),
+        ([ONE, "put", "put(2) returns"], False),
+        ([ONE, "put", "put returns 2"], False),
+        ([ONE, "put", "put(2) times out"], False),
+        ([ONE, "put", "blocked put(2) times out", "put(1) times out after it has run"], True),
+        (["n0 write(t0)", "put", "put(2) returns 2"], True),  # two runs have the same state
+        (["n0 write(t0)", "put", "blocked put returns 2"], False),
+        ([ONE, "put", "n0 write(t1); picks k = 1", "put(1); returns", "n0 write(t0) starts"], False),
+        ([ONE, "put", TWO, "put(2); returns", "n0 write(t1) starts"], True),
+        ([ONE, TWO, "n0 crashes; put can still run; put(1) can still run"], True),
+        ([ONE, TWO, "n0 crashes; put can still run; put(2) can still run"], True),
+    ],
+)
+def test_a_scenario_compares_the_parts_of_a_call_that_the_state_has_forgotten(lines, holds):
+    assert scenario_result(lines, FORGETFUL).status is (Status.HOLDS if holds else Status.VIOLATED)
+
+
+def test_explore_compares_the_parts_of_a_call_that_the_state_has_forgotten():
+    session = session_after(f"{ONE}\nput", FORGETFUL)
+    assert session.steps_named("put(1) returns 1")
+    assert not session.steps_named("put(2) returns")
+
+
+def test_the_timeout_of_a_node_is_ambiguous_if_its_role_also_declares_one():
+    text = replaced(PAY, ("role Node\n", "role Node\n    timeout tick\n        skip\n"))
+    with pytest.raises(SpecError, match="`timeout` can mean `tick` or a step of a process"):
+        scenario_result(["blocked n0 timeout"], text)
+
+
 @pytest.mark.parametrize(
     ("step", "message"),
     [

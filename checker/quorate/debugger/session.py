@@ -5,13 +5,13 @@ A `Session` does not read commands or print. So tests and editors can use it in 
 
 from collections.abc import Callable, Iterable
 from contextlib import AbstractContextManager
-from functools import cached_property
+from functools import cached_property, reduce
 from itertools import islice
 
 from quorate.check.steering.saved_runs import SavedRun, replay_run
 from quorate.check.steering.waypoints import unrecorded_sent_errors
 from quorate.check.steps.names import actions_named
-from quorate.check.steps.thread_patterns import EventPattern, UnknownPart, resolve_thread_steps
+from quorate.check.steps.thread_patterns import EventPattern, ServedCalls, UnknownPart, resolve_thread_steps
 from quorate.check.steps.why import StepReasons, explain_action, explain_thread_steps
 from quorate.conform.stepping.single_step import Driver
 from quorate.debugger.until import search_nearest
@@ -125,7 +125,8 @@ class Session(Walk[EnabledStep]):
         if not (patterns := self._thread_patterns(text)):
             return super().steps_named(text)
         events = ((step, step.shown.process) for step in self.steps() if step.taken.action in patterns)
-        fitting = [step for step, event in events if event is not None and patterns[step.taken.action].fits(event)]
+        calls = reduce(ServedCalls.after, (step.process for step in self.trace.steps), ServedCalls())
+        fitting = [step for step, event in events if event and patterns[step.taken.action].fits_after(calls, event)]
         equal = [step for step in fitting if text in (step.name, event_text(step.shown, "scenario"))]
         return tuple(equal or fitting)
 

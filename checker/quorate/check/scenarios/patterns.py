@@ -15,6 +15,7 @@ from quorate.check.steps.printed_values import printed, read_printed
 from quorate.check.steps.thread_patterns import (
     CallPattern,
     EventPattern,
+    ServedCalls,
     UnknownPart,
     list_names,
     resolve_thread_steps,
@@ -64,19 +65,25 @@ class StepPattern:
     picks: Mapping[str, Sequence[str]]
     events: Mapping[int, EventPattern] | None = None
 
-    def attempts(self, interpreter: Interpreter, state: State) -> list[Attempt]:
+    def attempts(self, interpreter: Interpreter, state: State, calls: ServedCalls) -> list[Attempt]:
         """The steps from a state that fit. One that a bound or an error stops fits if its choices so far do."""
         machine = interpreter.machine(state)
         steps = (step for number in self.actions for step in machine.labelled_steps(state, number))
         fitting = (x for x in steps if self._has_slots(x, machine.domains) and self._has_picks(x, machine.domains))
-        return [step for step in fitting if self._has_event(step, interpreter, state)]
+        return [step for step in fitting if self._has_event(step, interpreter, state, calls)]
 
-    def _has_event(self, step: Attempt, interpreter: Interpreter, state: State) -> bool:
+    def as_joined_reply(self) -> StepPattern:
+        """Return the pattern for a reply to the thread whose procedure has just run."""
+        return replace(self, events={i: replace(each, is_joined=True) for i, each in (self.events or {}).items()})
+
+    def _has_event(self, step: Attempt, interpreter: Interpreter, state: State, calls: ServedCalls) -> bool:
         if self.events is None or len(step.choices) < len(interpreter.spec.actions[step.action].parameters):
             return True
         taken = step if isinstance(step, EnabledStep) else EnabledStep(step.action, step.choices + step.picks, state)
         event = TraceWriter(interpreter, state).show_step(state, taken).process
-        return taken is not step if event is None else self.events[step.action].fits(event, is_complete=taken is step)
+        if event is None:
+            return taken is not step
+        return self.events[step.action].fits_after(calls, event, is_complete=taken is step)
 
     def _has_slots(self, step: Attempt, domains: Domains) -> bool:
         chosen = ((slot, step.choices[slot.parameter][1]) for slot in self.slots if slot.parameter < len(step.choices))

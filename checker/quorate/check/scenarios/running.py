@@ -10,20 +10,21 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property
 from itertools import islice
+from typing import NamedTuple
 
 from quorate.bounds import EndOf
 from quorate.check.beyond.instances import LargerSettings, Settings, setting_words
 from quorate.check.scenarios.patterns import StepPattern, resolve_line
-from quorate.check.steps.thread_patterns import split_joined_steps
+from quorate.check.steps.thread_patterns import ServedCalls, list_names, split_joined_steps
 from quorate.check.steps.why import explain_action, explain_thread_steps
 from quorate.conform.stepping.obstacles import receives_from_queue
 from quorate.conform.stepping.single_step import Driver
 from quorate.hunt.growing import AllowedSizes
 from quorate.interpret.evaluation_errors import EvaluationError, guard_recursion
-from quorate.interpret.instance import instantiate
+from quorate.interpret.instance import Instance, instantiate
 from quorate.interpret.interpreter import CutStep, EnabledStep, FailedStep, Interpreter, State
 from quorate.interpret.process_events import is_of_process
-from quorate.interpret.replay import trace_of_steps
+from quorate.interpret.replay import TraceWriter, trace_of_steps
 from quorate.interpret.runs import Run
 from quorate.interpret.spans import span_place
 from quorate.interpret.witness import explain_false
@@ -34,11 +35,12 @@ from quorate.language.load import make_expression_reader
 from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.pipelines import prepare_for_scenarios
 from quorate.language.syntax import tree as s
+from quorate.report.text.threads import request_text
 from quorate.report.text.trace import event_text
 from quorate.search.problem import first_state
 from quorate.source import Span, SpecError
 from quorate.support.budget import Budget, Stopped
-from quorate.verdict import Clause, Obstacle, PropertyResult, Status, Trace
+from quorate.verdict import Clause, Obstacle, PropertyResult, Status, Trace, show
 
 MAX_STATES = 10_000
 """In which the runs of a scenario can be after one of its lines."""
@@ -74,13 +76,30 @@ def _unknown(scenario: s.ScenarioBlock, message: str) -> PropertyResult:
     )
 
 
-def _single_lines(scenario: s.ScenarioBlock) -> Iterator[s.StepLine | s.AssertLine]:
-    """Yield the lines, with two for one that has a procedure and its reply. `blocked` is about the first of these."""
-    for line in scenario.lines:
-        if isinstance(line, s.StepLine):
-            yield from (replace(line, step=x) for x in split_joined_steps(line.step)[: 1 if line.is_blocked else None])
-        else:
-            yield line
+def _resolve_steps(instance: Instance, line: s.StepLine) -> list[StepPattern]:
+    """Return the pattern of a line, or two if it has a procedure and its reply. `blocked` is about the first one."""
+    first, *replies = (resolve_line(instance, replace(line, step=text)) for text in split_joined_steps(line.step))
+    return [first, *(each.as_joined_reply() for each in replies)]
+
+
+class _End(NamedTuple):
+    """All that later lines can ask about a run."""
+
+    state: State
+    calls: ServedCalls = ServedCalls()
+
+
+type _Runs = dict[_End, Run]
+
+
+def _calls_text(calls: ServedCalls) -> str:
+    """Say which calls can end, for a line that the state alone would allow."""
+    texts = (
+        " → ".join([f"{each.thread.name} {request_text(each.request)}", *map(show, each.result)])
+        for each in calls.events
+        if each.thread is not None and each.request is not None
+    )
+    return f"it does not end a call that has run: {list_names(sorted(texts)) or 'there is none'}"
 
 
 class _NotPassed(Exception):
@@ -112,11 +131,12 @@ class _Runner:
             return _unknown(scenario, f"it does not fit the changed instance: {error.diagnostics[0].message}")
 
     def first_trace(self, scenario: s.ScenarioBlock) -> Trace | None:
-        runs = {start: Run(start) for start in islice(self._interpreter.initial(), MAX_STATES)}
+        runs = {_End(start): Run(start) for start in islice(self._interpreter.initial(), MAX_STATES)}
         try:
-            for line in _single_lines(scenario):
+            for line in scenario.lines:
                 if isinstance(line, s.StepLine) and not line.is_blocked:
-                    runs, _ = self._take_step(resolve_line(self._interpreter.instance, line), runs, "")
+                    for pattern in _resolve_steps(self._interpreter.instance, line):
+                        runs, _ = self._take_step(pattern, runs, "")
         except _NotPassed, SpecError:
             return None
         return self._trace_of(next(iter(runs.values())))
@@ -147,14 +167,14 @@ class _Runner:
 
     def _run(self, scenario: s.ScenarioBlock) -> PropertyResult:
         instance = self._interpreter.instance
-        lines = [*_single_lines(scenario)]
-        patterns = {line: resolve_line(instance, line) for line in lines if isinstance(line, s.StepLine)}
+        lines = scenario.lines
+        patterns = {line: _resolve_steps(instance, line) for line in lines if isinstance(line, s.StepLine)}
         if (starts := self._interpreter.initial_if_few(MAX_STATES)) is None:
             return _unknown(
                 scenario, f"the instance has more than {MAX_STATES:,} initial states; give its constants values"
             )
         result = PropertyResult(scenario.name.text, "scenario", Status.HOLDS, span_place(scenario.name.span))
-        runs, missing = {start: Run(start) for start in starts}, ""
+        runs, missing = {_End(start): Run(start) for start in starts}, ""
         if (beyond := self._interpreter.cut_interpreter) and next(beyond.initial(), None):
             missing = "a constraint of the instance excludes an initial state"
         blocked = list[str]()
@@ -164,10 +184,11 @@ class _Runner:
                 if isinstance(line, s.AssertLine):
                     self._require_true(line, runs)
                 elif line.is_blocked:
-                    self._require_blocked(patterns[line], runs)
-                    blocked.append(f"line {line.span.line}: {self._explain_blocked(patterns[line], runs)}")
+                    self._require_blocked(patterns[line][0], runs)
+                    blocked.append(f"line {line.span.line}: {self._explain_blocked(patterns[line][0], runs)}")
                 else:
-                    runs, missing = self._take_step(patterns[line], runs, missing)
+                    for pattern in patterns[line]:
+                        runs, missing = self._take_step(pattern, runs, missing)
                 if missing and not is_step:
                     raise _NotPassed(f"it is true in the runs that remain, but {missing}")
             except _NotPassed as end:
@@ -193,15 +214,15 @@ class _Runner:
 
     # --- the three kinds of lines -------------------------------------------------------------------
 
-    def _take_step(self, pattern: StepPattern, runs: dict[State, Run], missing: str) -> tuple[dict[State, Run], str]:
+    def _take_step(self, pattern: StepPattern, runs: _Runs, missing: str) -> tuple[_Runs, str]:
         """Return a run to each state that the step can lead to, and the reason why others are `missing`, if any are."""
-        following: dict[State, Run] = {}
+        following: _Runs = {}
         cut: CutStep | None = None
-        for run, step in self._attempts(pattern, runs):
+        for end, run, step in self._attempts(pattern, runs):
             if isinstance(step, CutStep):
                 cut = step
             else:
-                following.setdefault(step.state, Run(run.start, (*run.steps, step)))
+                following.setdefault(self._end_after(end, step), Run(run.start, (*run.steps, step)))
             if len(following) > MAX_STATES:
                 raise _NotPassed(f"`{pattern.text}` leads to more than {MAX_STATES:,} states; add arguments")
         if following:
@@ -212,15 +233,15 @@ class _Runner:
             raise _NotPassed(f"`{pattern.text}` is stopped by a bound of the instance ({cut.bound}); raise it")
         if missing:
             raise _NotPassed(f"`{pattern.text}` is not possible in the runs that remain, but {missing}")
-        state, run = next(iter(runs.items()))
-        obstacles = self._obstacles(pattern, state)
+        end, run = next(iter(runs.items()))
+        obstacles = self._obstacles(pattern, end)
         reasons = dict.fromkeys(text for each in obstacles for text in each.differences)
         clauses = [each.clause for each in obstacles if each.clause is not None]
         raise _NotPassed("; ".join([f"`{pattern.text}` is not possible", *reasons]), run, clauses)
 
-    def _require_blocked(self, pattern: StepPattern, runs: dict[State, Run]) -> None:
+    def _require_blocked(self, pattern: StepPattern, runs: _Runs) -> None:
         cut: CutStep | None = None
-        for run, step in self._attempts(pattern, runs):
+        for _, run, step in self._attempts(pattern, runs):
             if isinstance(step, EnabledStep):
                 longer = Run(run.start, (*run.steps, step))
                 name = event_text(self._trace_of(longer).steps[-1])
@@ -229,9 +250,9 @@ class _Runner:
         if cut is not None:
             raise _NotPassed(f"only a bound of the instance ({cut.bound}) blocks `{pattern.text}`; raise it")
 
-    def _explain_blocked(self, pattern: StepPattern, runs: dict[State, Run]) -> str:
+    def _explain_blocked(self, pattern: StepPattern, runs: _Runs) -> str:
         """Say what blocks a step, so that a line which passes for the wrong reason is noticed."""
-        obstacles = (x for state in islice(runs, _MAX_EXPLAINED_STATES) for x in self._obstacles(pattern, state))
+        obstacles = (x for end in islice(runs, _MAX_EXPLAINED_STATES) for x in self._obstacles(pattern, end))
         reasons = dict.fromkeys(
             f"`{' '.join(each.clause.text.split())}` is false" if each.clause else each.differences[0]
             for each in obstacles
@@ -239,9 +260,9 @@ class _Runner:
         scope = f" (in {_MAX_EXPLAINED_STATES} of {len(runs):,} states)" if len(runs) > _MAX_EXPLAINED_STATES else ""
         return f"`{pattern.text}` is blocked because {', or '.join(reasons)}{scope}"
 
-    def _require_true(self, line: s.AssertLine, runs: dict[State, Run]) -> None:
+    def _require_true(self, line: s.AssertLine, runs: _Runs) -> None:
         formula, place = self._read(line.condition.span.text, ty.Bool()), span_place(line.span)
-        for state, run in runs.items():
+        for (state, _), run in runs.items():
             self._budget.check_time()
             try:
                 clauses = explain_false(self._interpreter, [formula], state)
@@ -252,22 +273,29 @@ class _Runner:
 
     # --- steps --------------------------------------------------------------------------------------
 
-    def _attempts(self, pattern: StepPattern, runs: dict[State, Run]) -> Iterator[tuple[Run, EnabledStep | CutStep]]:
+    def _end_after(self, end: _End, step: EnabledStep) -> _End:
+        if not self._spec.processes:
+            return _End(step.state)
+        event = TraceWriter(self._interpreter, end.state).show_step(end.state, step).process
+        return _End(step.state, end.calls.after(event))
+
+    def _attempts(self, pattern: StepPattern, runs: _Runs) -> Iterator[tuple[_End, Run, EnabledStep | CutStep]]:
         """Yield the fitting steps that no guard disables. An undefined one fails the scenario."""
-        for state, run in runs.items():
+        for end, run in runs.items():
             self._budget.check_time()
-            for step in pattern.attempts(self._interpreter, state):
+            for step in pattern.attempts(self._interpreter, *end):
                 if isinstance(step, FailedStep):
                     clause = Clause(step.error.span.text, place=span_place(step.error.span))
                     raise _NotPassed(f"`{pattern.text}` has an error: {step.error.message}", run, [clause])
                 if not (isinstance(step, CutStep) and step.bound in self._last_nodes):
-                    yield run, step
+                    yield end, run, step
 
-    def _obstacles(self, pattern: StepPattern, state: State) -> list[Obstacle]:
-        driver = Driver(self._interpreter.instance)
+    def _obstacles(self, pattern: StepPattern, end: _End) -> list[Obstacle]:
+        driver, state = Driver(self._interpreter.instance), end.state
         found: list[Obstacle] = []
         if pattern.events is not None and is_of_process(driver.spec, driver.spec.actions[pattern.actions[0]]):
-            return [*explain_thread_steps(driver, state, pattern.events, pattern.text).obstacles][:_MAX_OBSTACLES]
+            found += explain_thread_steps(driver, state, pattern.events, pattern.text).obstacles
+            return found[:_MAX_OBSTACLES] or [Obstacle(pattern.text, "guard", differences=(_calls_text(end.calls),))]
         for number in pattern.actions:
             with suppress(SpecError):  # the action has no such choice in this state
                 found += explain_action(driver, state, number, pattern.text).obstacles

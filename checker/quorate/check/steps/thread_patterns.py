@@ -6,8 +6,9 @@ Each name and value must exist in the instance, since a misspelt one would fit n
 """
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import replace
 
 from quorate.check.steps.names import parse_argument, split_outside_brackets
 from quorate.check.steps.printed_values import printed, read_printed
@@ -21,7 +22,7 @@ from quorate.report.text.state_changes import brief_text
 from quorate.report.text.threads import CAN_STILL_RUN, HAS_RUN, NEVER_RUNS, PICKS, RETURNS
 from quorate.support.frozen import frozen
 from quorate.verdict import ShownValue
-from quorate.verdict.threads import NamedValues, ProcessEvent, Request
+from quorate.verdict.threads import NamedValues, ProcessEvent, Request, Thread
 
 _NAME = r"\w+(?:::\w+)*"
 _CALL = rf"(?:(?P<callee>{_NAME})\.)?(?P<procedure>{_NAME})(?:\((?P<arguments>_*)\))?"
@@ -30,10 +31,11 @@ _OWNER = rf"(?:(?P<node>{_NAME}) |(?P<role>{_NAME})\.)?"
 _THREAD = rf"{_OWNER}(?P<process>{_NAME})(?:\((?P<keys>_*)\))?(?: ?: ?(?P<line>\d+))?"
 _RESULT = r"(?: ?→ ?(?P<result>.+))?"
 _TIMEOUT = rf"times out(?:, and (?P<fate>{CAN_STILL_RUN}|{NEVER_RUNS})| (?P<has_run>{HAS_RUN}))?"
+_ANY_TIMEOUT = rf"{_OWNER}timeout"
 _FAULT = re.compile(r"(?P<fault>crashes|stops)(?: at sync (?P<sync>\d+))?(?: and restarts)?")
 
 _FORMS: Sequence[tuple[str, tuple[str, ...]]] = (
-    (rf"{_OWNER}timeout", ("timeout",)),
+    (_ANY_TIMEOUT, ("timeout",)),
     (_THREAD, ("start", "reply", "resume")),
     (rf"{_THREAD} starts", ("start",)),
     (rf"{_THREAD} continues", ("resume", "reply")),
@@ -62,6 +64,31 @@ class UnknownPart(Exception):
 
 
 @frozen
+class ServedCalls:
+    """The steps of a run that have run a procedure for a thread which has not continued yet.
+
+    The state lacks the arguments of these calls, and each result that no later step reads. `latest` is the thread
+    whose procedure was the last step of the run.
+    """
+
+    events: frozenset[ProcessEvent] = frozenset()
+    latest: Thread | None = None
+
+    def after(self, event: ProcessEvent | None) -> ServedCalls:
+        if event is None:
+            return ServedCalls(self.events)
+        others = frozenset(each for each in self.events if each.thread != event.thread)
+        return ServedCalls(others | {event}, event.thread) if event.kind == "procedure" else ServedCalls(others)
+
+    def complete(self, event: ProcessEvent) -> ProcessEvent:
+        """Return the event with the arguments and the result of the call that it ends, if that has run."""
+        if event.kind != "reply" and not event.has_run:
+            return event
+        served = next((each for each in self.events if each.thread == event.thread), event)
+        return replace(event, request=served.request, result=served.result)
+
+
+@frozen
 class CallPattern:
     procedure: str
     callee: str | None
@@ -86,10 +113,16 @@ class EventPattern:
     may_run: bool | None = None
     picks: Sequence[tuple[str, _Spellings]] = ()
     late: Sequence[CallPattern] = ()
+    is_joined: bool = False  # a reply in the row of its procedure
 
     def has_thread(self, event: ProcessEvent) -> bool:
         thread = event.thread
         return thread is None or (self.node in (None, thread.node) and _has_values(thread.arguments, self.keys or {}))
+
+    def fits_after(self, calls: ServedCalls, event: ProcessEvent, *, is_complete: bool = True) -> bool:
+        """Return whether a step fits as the next one of a run that has served these calls."""
+        is_own = not self.is_joined or event.thread == calls.latest
+        return is_own and self.fits(calls.complete(event), is_complete=is_complete)
 
     def fits(self, event: ProcessEvent, *, is_complete: bool = True) -> bool:
         """Return whether a step fits. Unless it `is_complete`, it has stopped early, and may lack choices."""
@@ -104,18 +137,16 @@ class EventPattern:
                 for name, wanted in self.picks
                 if is_complete or name in picked
             )
-            and (not is_complete or leaves_requests(event, self.late))
+            and (not is_complete or _has_requests([each.request for each in event.late], self.late))
         )
 
 
-def leaves_requests(event: ProcessEvent, wanted: Sequence[CallPattern]) -> bool:
-    """Return whether a step leaves one request in transit for each pattern."""
-    left = [each.request for each in event.late]
-    for pattern in wanted:
-        if (request := next(filter(pattern.fits, left), None)) is None:
-            return False
-        left.remove(request)
-    return True
+def _has_requests(requests: Sequence[Request], wanted: Sequence[CallPattern]) -> bool:
+    """Return whether each pattern fits a request of its own."""
+    return not wanted or any(
+        wanted[0].fits(each) and _has_requests([*requests[:i], *requests[i + 1 :]], wanted[1:])
+        for i, each in enumerate(requests)
+    )
 
 
 def _has_values(values: NamedValues, wanted: Mapping[str, _Spellings]) -> bool:
@@ -188,11 +219,19 @@ class _Resolver:
                         found[number] = self._pattern(action, parts, picks, late)
                     except UnknownPart as error:
                         errors.append(error)
+            if found and form == _ANY_TIMEOUT:
+                self._require_no_other_timeout({self._spec.actions[number].role for number in found})
             if found:
                 return found
         if errors:
             raise errors[0]
         return {}
+
+    def _require_no_other_timeout(self, roles: Container[str | None]) -> None:
+        for action in self._spec.actions:
+            if action.kind == "timeout" and action.role in roles and action.process_step is None:
+                hint = "name the timeout, or write the process or the call and `times out`"
+                raise UnknownPart(f"`timeout` can mean `{action.label}` or a step of a process", hint)
 
     def _position(self, action: ir.ActionDecl) -> ir.Position | None:
         process, step = process_of(self._spec, action), action.process_step
