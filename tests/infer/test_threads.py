@@ -16,9 +16,11 @@ from quorate.language.ir import build
 from quorate.language.load import load_source
 from quorate.language.threads import PositionTest, merge_position_tests
 from quorate.source import Source
+from quorate.verdict import Status
 
 from tests.edits import replaced
 from tests.infer.test_lemma_search import OPTIONS
+from tests.infer.test_liveness_search import inferred
 
 LOCK = """spec Lock
 sort Node
@@ -47,6 +49,30 @@ role Node
 
 invariant OneWorks
     forall a, b in Node: a.run is working and b.run is working => a == b
+"""
+RETRY = """spec Live
+sort Node
+state value: Bool = false
+
+procedure put()
+    value := true
+
+role Node
+    process run
+        fair
+        call put() on timeout retry
+
+liveness Ends
+    assuming no Node.timeout
+    assuming no Node.crash
+    forall n in Node: n.run is put leads to n.run is idle
+
+reachable Written
+    value
+
+instance two
+    Node = 2
+    messages <= 1
 """
 THREADS = Path(__file__).parents[1] / "lsp" / "threads.spec"
 
@@ -129,3 +155,11 @@ def test_a_lock_is_proved_unless_a_late_release_can_free_another_nodes() -> None
         OPTIONS,
     )
     assert [each.name for each in found.verdict.violations] == ["OneWorks"]
+
+
+@pytest.mark.compiler
+@pytest.mark.costly
+def test_a_ranking_follows_the_positions_of_a_call() -> None:
+    found = inferred(RETRY)
+    assert "{b in Bool | n.run is put and not n.run.put.done}" in found.text
+    assert all(each.status is Status.HOLDS for each in found.final_verdict.properties if each.name == "Ends")
