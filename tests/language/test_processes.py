@@ -138,6 +138,12 @@ AFTER_A_PROCESS = {
     "    process other(n in {self})\n        wait": "Q0313 write a type",
     "    action timeout\n        skip": "Q0204 rename it",
     "    require b except guarded": "Q0201 unknown step `guarded`",
+    "    process other\n        fair\n        call put(1) on timeout\n            wait\n            crash": (
+        "Q0426 write `crash` before the pause"
+    ),
+    "    process other\n        wait on timeout\n            call put(1)\n            crash\nfair Node": (
+        "Q0426 write `crash` before the pause"
+    ),
     "fair Node.timeout": "Q0426 a fault may happen",
     "invariant I\n    forall n in Node: n.run.v < 2": "Q0477 only lemmas and proofs",
     "    process other\n        busy: wait\ninvariant I\n    forall n in Node: n.other == busy": "Q0201 other is busy",

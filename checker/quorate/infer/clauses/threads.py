@@ -46,7 +46,7 @@ def field_clauses(make: ExpressionMaker) -> Iterator[Conjecture]:
     for process in make.spec.processes:
         keys = tuple(make.binder(each.type) for each in process.parameters)
         position = thread_value(make, process.variable, keys)
-        for field in (each for each in process.fields if each.kind != "variable"):
+        for field in (each for each in process.fields if each.kind not in ("variable", "attempt")):
             value = thread_value(make, field.variable, keys)
             live = frozenset(number for number, each in enumerate(process.positions) if field.variable in each.live)
             is_live = PositionTest(process, position, live)

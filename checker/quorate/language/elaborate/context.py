@@ -313,6 +313,8 @@ class Symbols:
     words_read_as_sent: tuple[s.Word, ...] = ()
     # the names after `after` and `taken`
     observed_steps: frozenset[str] = frozenset()
+    # if some step is fair: the names after `assuming no` in each liveness property, and none for each refinement
+    excluded_steps: tuple[frozenset[str], ...] = ()
     # the kinds of messages that are late requests, by name
     late_kinds: dict[str, LateKind] = field(default_factory=dict)
     # by qualified name: processes, the variables of their threads, and the first pause of procedures

@@ -392,6 +392,12 @@ class Declarations:
         patterns = (step for tree in s.walk(self.items) if isinstance(tree, s.Taken) for step in tree.steps)
         targets = [*(item.target for item in self._items_of_kind(s.AfterItem)), *(step.target for step in patterns)]
         symbols.observed_steps = frozenset(".".join(word.text for word in target) for target in targets)
+        is_fair = any(isinstance(x, s.FairStatement | s.FairItem | s.FairChoiceItem) for x in s.walk(self.items))
+        symbols.excluded_steps = tuple(
+            frozenset(".".join(word.text for word in x.step) for x in s.walk(item) if isinstance(x, s.AssumingNoLine))
+            for item in self.items
+            if is_fair and isinstance(item, s.LivenessItem | s.RefinementItem)
+        )
         symbols.only_handled = self._find_only_handled_kinds()
         enter_networks(self.expressions, [*self._items_of_kind(s.NetworkItem)], for_proofs=self.force_set)
 

@@ -1,6 +1,6 @@
 """Elaboration of liveness properties, their proofs, and the fairness of steps that are declared elsewhere."""
 
-from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import count
 from typing import Literal
@@ -349,7 +349,9 @@ class LivenessProperties:
         for group, fairness in sorted(of_groups, key=lambda each: each[1].strength == "weak"):  # the stronger line wins
             found |= {name: self.steps.fairness.with_group_fairness(found[name], fairness) for name in group}
         found = {name: self.steps.fairness.with_network_fairness(action) for name, action in found.items()}
+        found = {name: self.steps.processes.with_fairness_for_each_request(a, numbers) for name, a in found.items()}
         self._check_strong_steps(found)
+        self._check_written_faults(found.values())
         for i, property_ in enumerate(self.declared):
             within = [a.qualified for a in actions if not _other_names(a).isdisjoint(property_.excluded)]
             with self.symbols.report.continue_after_failure():
@@ -435,6 +437,16 @@ class LivenessProperties:
             hint = "write `fair where …` as the first line of the step"
             report.error("Q0423", "the condition of this declaration cannot use `reaches`", span, hint)
         return fairness
+
+    def _check_written_faults(self, actions: Collection[ir.ActionDecl]) -> None:
+        """Report a `crash` or `stop` that a fair thread must take. A fault is never fair, so it could stay there."""
+        fair = {a.process_step.name: a.fairness.span for a in actions if a.process_step and a.fairness}
+        due = (a for a in actions if a.origin is ir.Origin.DUE_FAULT and a.interrupts != "timeout")
+        for span, (kind, name) in {a.span: (a.kind, a.process_step.name) for a in due if a.process_step}.items():
+            if name in fair:
+                message = f"a fair process cannot have a pause between `on timeout` and `{kind}`"
+                hint = f"a fault never has to happen: write `{kind}` before the pause, or leave with `return`"
+                self.symbols.report.add("Q0426", message, span, hint, ("it is made fair here", fair[name]))
 
     def _check_strong_steps(self, actions: dict[str, ir.ActionDecl]) -> None:
         """Report proofs by the strong fairness of a step that is not strongly fair."""

@@ -14,7 +14,7 @@ from quorate.support.frozen import frozen
 IDLE = 0
 """The position of a thread that has not started, or has ended."""
 
-type FieldKind = Literal["variable", "local", "loop", "argument", "result"]
+type FieldKind = Literal["variable", "local", "loop", "argument", "result", "attempt"]
 
 
 @frozen
@@ -22,6 +22,7 @@ class ThreadField:
     """A value that each thread keeps between its steps. A lemma writes `name` after the thread and a dot.
 
     A `variable` is declared with `volatile`. A `loop` has the elements that a `for` has not visited yet.
+    An `attempt` alternates when a timeout leads straight back to its call. Only fairness reads it: it is never `live`.
     `is_wrapped`: the type has no default, so the state `variable` holds an option of it.
     """
 

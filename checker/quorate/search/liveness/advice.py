@@ -230,7 +230,7 @@ def _step_names_phrase(
     first: dict[int, str] = {}
     for step in steps:
         first.setdefault(step.action, step_name(interpreter, loop.states[0], step))
-    *others, last = list(first.values())[: None if needs_all else _MAX_NAMED_STEPS]
+    *others, last = list(dict.fromkeys(first.values()))[: None if needs_all else _MAX_NAMED_STEPS]
     if not others:
         return last, "is", "it"
     return f"{', '.join(others)} and {last}", "are", "each of them" if needs_all else "one of them"

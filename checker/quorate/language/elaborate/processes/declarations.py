@@ -26,7 +26,7 @@ from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.elaborate.type_trees import check_storable, elaborate_type
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
-from quorate.language.traverse import Body, substitute
+from quorate.language.traverse import Body, substitute, with_fresh_uids
 from quorate.support.frozen import frozen
 
 
@@ -35,6 +35,7 @@ class _Elaborated:
     description: ir.Process
     steps: tuple[ThreadStep, ...]
     pending: tuple[PendingRequest, ...]
+    attempts: Mapping[int, ir.Expr | None]  # by position
 
 
 class Processes:
@@ -150,7 +151,8 @@ class Processes:
         positions = tuple(_describe_positions(head, storage, requests))
         own = (*fields, *storage.fields)
         description = ir.Process(head.name, role.name, head.parameters, head.qualified, positions, own, item.name.span)
-        return _Elaborated(description, all_steps, pending)
+        attempts = {storage.position_of(place): storage.attempt_at(place, item.name.span) for place in requests}
+        return _Elaborated(description, all_steps, pending, attempts)
 
     def _enter_thread_variables(self, head: ProcessHead, scope: Scope) -> tuple[Scope, list[ir.ThreadField]]:
         """Give them their initial values, and return the scope with them, and their descriptions."""
@@ -220,6 +222,30 @@ class Processes:
             steps = family.members if step.failure is None else family.failing
             steps[step.with_fault_name.qualified] = Member(action.parameters, values)
         return [step.action for step in found.steps if step.failure is None]
+
+    def with_fairness_for_each_request(self, action: ir.ActionDecl, numbers: Iterator[int]) -> ir.ActionDecl:
+        """The step with its weak fairness split by attempts, so that a call can lose all of its requests.
+
+        Otherwise the procedure of a call that is retried would stay enabled, and would have to run.
+        """
+        step = action.process_step
+        found = self._elaborated.get(step.process) if step is not None and step.process is not None else None
+        if step is None or found is None or step.kind != "procedure" or action.fairness is None:
+            return action
+        if (attempt := found.attempts[step.position]) is None:
+            return action
+        pairs = zip(found.description.parameters, action.parameters, strict=True)
+        attempt = substitute(attempt, {old.uid: binder_use(new, new.span) for old, new in pairs})
+        alone = ir.FairChoice((action.qualified,), tuple(range(len(action.parameters))))
+        conditions: list[ir.Fairness] = []
+        for each in action.fairness_conditions:
+            if each.strength == "strong" or (each.choice is not None and replace(each.choice, number=0) != alone):
+                conditions.append(each)
+                continue
+            for test, choice in (attempt, each.choice), (build.not_(attempt), replace(alone, number=next(numbers))):
+                where = with_fresh_uids(build.all_of([test, *filter(None, [each.where])]))
+                conditions.append(replace(each, where=where, choice=choice))
+        return replace(action, fairness=replace(conditions[0], more=tuple(conditions[1:])))
 
     def late_steps(self) -> Iterator[ir.ActionDecl]:
         for kind in self._symbols.late_kinds.values():

@@ -92,6 +92,15 @@ def reachable_from(start: Block | Place) -> Iterator[Block | Place]:
         seen.update(new)
 
 
+def repeats_at_once(call: Place) -> bool:
+    """Whether the timeout of a call can lead back to it without another pause."""
+    todo, seen = [*filter(None, [call.timeout])], set[Block]()
+    for block in todo:  # the list grows
+        todo += (each for each in successors(block) if isinstance(each, Block) and each not in seen)
+        seen.update(todo)
+    return call.kind == "call" and any(block.exit is call for block in todo)
+
+
 type Ending = Callable[[Place | Failure | None, frozenset[int]], Body | None]
 """The last statements of a path, by its end and the uids that it has bound. None leaves the path out."""
 

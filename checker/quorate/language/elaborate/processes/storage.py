@@ -16,9 +16,10 @@ from quorate.language.elaborate.formulas.binders import binder_use
 from quorate.language.elaborate.formulas.coercions import read_type
 from quorate.language.elaborate.processes.bodies import GraphBuilder, is_fixed
 from quorate.language.elaborate.processes.cells import cell_assignment, cell_declaration, cell_value
-from quorate.language.elaborate.processes.graph import Block, Fork, Place, reachable_from, successors
+from quorate.language.elaborate.processes.graph import Block, Fork, Place, reachable_from, repeats_at_once, successors
 from quorate.language.elaborate.processes.heads import PauseKey, ProcessHead, unused_name
 from quorate.language.elaborate.processes.stored_types import StoredTypes, is_storable
+from quorate.language.ir import build
 from quorate.language.traverse import Body, expressions, free_uids, statements, substitute
 from quorate.source import Span
 
@@ -41,10 +42,14 @@ class Storage:
         self._fields: dict[int, ir.ThreadField] = {}
         self.variables: dict[str, ir.VariableDecl] = {}
         self._enter_fields([node for node in nodes if isinstance(node, Block)], builder, types)
+        is_needed = any(f"{head.role}.timeout" not in names for names in symbols.excluded_steps)
+        self._repeating = [place for place in self.places if is_needed and repeats_at_once(place)]
+        name = unused_name("attempt", {*head.variables, *(field.name for field in self._fields.values())})
+        self._attempt = self._declare(name, "attempt", t.Bool(), head.item.name.span) if self._repeating else None
 
     @property
     def fields(self) -> tuple[ir.ThreadField, ...]:
-        return tuple(dict.fromkeys(self._fields.values()))
+        return (*dict.fromkeys(self._fields.values()), *filter(None, [self._attempt]))
 
     def _enter_fields(self, blocks: Sequence[Block], builder: GraphBuilder, types: StoredTypes) -> None:
         """Give each live name a field. The copies of a local in the uses of one procedure share theirs."""
@@ -117,6 +122,10 @@ class Storage:
         stored = self._stored_value(field, span)
         return ir.Unwrap(stored, type=read_type(field.type), span=span) if field.is_wrapped else stored
 
+    def attempt_at(self, place: Place, span: Span) -> ir.Expr | None:
+        """The Boolean that tells consecutive requests of a call apart, if a liveness property needs it."""
+        return self._stored_value(self._attempt, span) if self._attempt and place in self._repeating else None
+
     def with_stored_values(self, expr: ir.Expr, place: Place) -> ir.Expr:
         """An expression that reads the fields in place of the locals."""
         return substitute(expr, {uid: self._value(uid, expr.span) for uid in self._live[place]})
@@ -141,6 +150,9 @@ class Storage:
         for field in (field for field in self.live_fields(source) if field not in kept):
             blank = default_value(t.Option(field.type) if field.is_wrapped else field.type, span)
             found.append(cell_assignment(self.variables[field.variable], self._keys, blank, span))
+        if self._attempt is not None and (attempt := self.attempt_at(source, span)) is not None:
+            value = build.not_(attempt) if target is source else build.boolean(False, span)
+            found.append(cell_assignment(self.variables[self._attempt.variable], self._keys, value, span))
         # A timeout that repeats its call may have left the position, so that a crash at a `sync` finds no request.
         stays = target is source and source.kind != "call"
         return tuple(found) if stays else (*found, self.move_to(self.position_of(target), span))
