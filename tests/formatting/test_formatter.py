@@ -30,6 +30,11 @@ def test_disturbed_spacing_is_restored(path: Path) -> None:
         assert fmt(text) == text
 
 
+def test_a_step_of_a_scenario_keeps_the_line_with_its_thread() -> None:
+    text = "spec S\n\nstate x:0..1 = 0\n\ninstance i\n    scenario A\n        c0 run: 31 put(v:1)\n"
+    assert fmt(text) == text.replace("x:0", "x: 0").replace("run: 31 put(v:1)", "run:31 put(v: 1)")
+
+
 def without_columns(text: str) -> str:
     """The text with one blank before aligned words and comments. Indentation is unchanged."""
     return re.sub(r"(?<=\S) +", " ", text)

@@ -63,6 +63,7 @@ IN_A_PROCESS = {
     "put(1)": "Q0418 write `call put(1)`",
     "let v = get()": "Q0418 write `call get()`",
     "x := count": "Q0418 declare a `procedure`",
+    "wait until count == 1": "Q0418 has the condition as a `require`",
     "x := Db.rows": "Q0401 `let x = call n.get()`",
     "x := get()": "Q0304 `let x = call get(…)`",
     "wait\nrequire b": "Q0471 write `wait until b`, or `if`",

@@ -111,7 +111,7 @@ instance small
 
 LATE_CHARGE = """
 n0 pay:12 starts
-n0 pay:13 paid() → false; returns
+n0 pay:13 paid() → false; continues
 n0 pay:15 charge(1) times out, and can still run
 n1 pay
 n1 paid
@@ -155,7 +155,7 @@ def test_a_run_has_the_thread_the_line_and_the_call():
     assert lines == [
         "0 start",
         "1 n0 pay:12 starts",
-        "2, 3 n0 pay:13 paid() → false; returns",
+        "2, 3 n0 pay:13 paid() → false; continues",
         "4 n0 pay:15 charge(1) times out, and can still run ends",
         "5 n1 pay:12 starts",
         "6 n1 pay:13 paid() → false",
@@ -170,7 +170,13 @@ def test_a_run_has_the_thread_the_line_and_the_call():
 
 def test_a_call_is_also_shown_where_it_begins_if_other_steps_come_before_it_runs():
     text = render_trace(session_after("n0 pay\npaid\nn0 pay\nn1 pay\ncharge").trace, PLAIN)
-    assert re.search(r"2, 3 .* returns +calls charge\(1\)\n", text)
+    assert re.search(r"2, 3 .* continues +calls charge\(1\)\n", text)
+
+
+def test_a_late_request_in_a_state_has_no_generated_receiver():
+    trace = session_after(LATE_CHARGE).trace
+    assert re.search(r"flying charge +\[charge\(1\) -> 1\]", render_trace(trace, PLAIN, View(full=True)))
+    assert not re.search(r"\bStore\b", trace_page(trace))
 
 
 def test_the_diagram_has_a_lane_for_each_thread():
@@ -266,8 +272,8 @@ ONE, TWO = "n0 write(t0); picks k = 1", "n0 write(t1); picks k = 2"
         ([ONE, "put", "blocked put(2) times out", "put(1) times out after it has run"], True),
         (["n0 write(t0)", "put", "put(2) returns 2"], True),  # two runs have the same state
         (["n0 write(t0)", "put", "blocked put returns 2"], False),
-        ([ONE, "put", "n0 write(t1); picks k = 1", "put(1); returns", "n0 write(t0) starts"], False),
-        ([ONE, "put", TWO, "put(2); returns", "n0 write(t1) starts"], True),
+        ([ONE, "put", "n0 write(t1); picks k = 1", "put(1); continues", "n0 write(t0) starts"], False),
+        ([ONE, "put", TWO, "put(2); continues", "n0 write(t1) starts"], True),
         ([ONE, TWO, "n0 crashes; put can still run; put(1) can still run"], True),
         ([ONE, TWO, "n0 crashes; put can still run; put(2) can still run"], True),
     ],
@@ -338,7 +344,8 @@ def test_a_counterexample_to_induction_has_the_threads_in_the_words_of_a_lemma(c
     report = output(capsys, tmp_path, text, "prove", "--jobs", "1")
     assert re.search(r"n0\.pay is (paid|charge) and n0\.pay\.\1\.done \(line \d+\), n0\.pay\.\S+ == ", report)
     assert re.search(r"After this step\n +n0\.pay is resting \(line 16\), n0\.pay\.known == ", report)
-    assert "_done" not in report
+    assert re.search(r"is not preserved by `Node\.pay:\d+ (paid|charge) returns`", report)
+    assert "_done" not in report and "pay after" not in report
 
 
 @pytest.mark.slow

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, word_set
-from quorate.language.syntax.logical_lines import Lexeme
+from quorate.language.syntax.logical_lines import Lexeme, is_step_of_scenario
 
 _OPENING, _CLOSING = word_set("( [ {"), word_set(") ] }")
 _ARITHMETIC = word_set("+ - * / %")
@@ -31,7 +31,7 @@ def _blanks_before(line: Sequence[Lexeme], i: int) -> int:
     before, here = line[i - 1].text, line[i].text
     if {before, here} == {"=", ".."}:  # an unbounded type
         return 1
-    if line[i - 1].kind == "directory":
+    if line[i - 1].kind == "directory" or _is_line_of_thread(line, i):
         return 0
     if before in _OPENING or here in _CLOSING or before in (".", "..", "../") or here in word_set(", ; : ? . .."):
         return 0
@@ -42,6 +42,14 @@ def _blanks_before(line: Sequence[Lexeme], i: int) -> int:
     if before == "-" and not _is_binary(line, i - 1):
         return 0
     return 0 if here in ("(", "[") and _ends_operand(line, i - 1) else 1
+
+
+def _is_line_of_thread(line: Sequence[Lexeme], i: int) -> bool:
+    """Whether the lexeme is the number in a step of a scenario such as `c0 run:31 starts`."""
+    if line[i].kind != "number" or line[i - 1].text != ":":
+        return False
+    depth = sum((each.text in _OPENING) - (each.text in _CLOSING) for each in line[:i])
+    return depth == 0 and is_step_of_scenario(line[0].span.source, line[0].span.line)
 
 
 def _is_binary(line: Sequence[Lexeme], i: int) -> bool:

@@ -19,7 +19,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import walk_with_callees
 from quorate.report.text.state_changes import brief_text
-from quorate.report.text.threads import CAN_STILL_RUN, HAS_RUN, NEVER_RUNS, PICKS, RETURNS
+from quorate.report.text.threads import CAN_STILL_RUN, CONTINUES, HAS_RUN, NEVER_RUNS, PICKS, RETURNS
 from quorate.support.frozen import frozen
 from quorate.verdict import ShownValue
 from quorate.verdict.threads import NamedValues, ProcessEvent, Request, Thread
@@ -38,7 +38,7 @@ _FORMS: Sequence[tuple[str, tuple[str, ...]]] = (
     (_ANY_TIMEOUT, ("timeout",)),
     (_THREAD, ("start", "reply", "resume")),
     (rf"{_THREAD} starts", ("start",)),
-    (rf"{_THREAD} continues", ("resume", "reply")),
+    (rf"{_THREAD} {CONTINUES}", ("resume", "reply")),
     (rf"(?:{_THREAD} )?(?:{_CALL} )?{RETURNS}(?: (?P<result>.+))?", ("reply",)),
     (rf"{_NODE}{_CALL} {RETURNS}(?: (?P<result>.+))?", ("reply",)),
     (rf"{_THREAD} (?:(?P<wait>wait) |{_CALL} )?{_TIMEOUT}", ("timeout",)),
@@ -160,9 +160,9 @@ def _compact(value: ShownValue) -> str:
 def split_joined_steps(text: str) -> list[str]:
     """Return the names of the steps in one row of a report: that of a procedure can also have its reply."""
     parts = [*split_outside_brackets(text, ";")]
-    if RETURNS not in parts[1:]:
+    if CONTINUES not in parts[1:]:
         return [text]
-    at = parts.index(RETURNS, 1)
+    at = parts.index(CONTINUES, 1)
     head = next(split_outside_brackets(parts[0].replace("->", "→"), "→"), "")
     return ["; ".join(parts[:at]), "; ".join([f"{head} {RETURNS}", *parts[at + 1 :]])]
 

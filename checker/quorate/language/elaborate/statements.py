@@ -3,6 +3,7 @@
 A node can crash at a `sync`, and the start of its step has then happened. So no guard or choice can follow a `sync`.
 """
 
+import re
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -421,6 +422,8 @@ class BodyElaborator:
 def _remote_call_hint(use: Span, *, is_direct: bool) -> str:
     """How a thread can use global state."""
     line = use.source.line(use.line).strip()
+    if is_direct and re.match(r"(\w+\s*:\s*)?wait\b", line):
+        return "`call` a `procedure` outside of the role that has the condition as a `require`: the request then waits"
     if is_direct or not (line.startswith(use.text) or f"= {use.text}" in line):
         return "declare a `procedure` outside of the role that uses it, and write `call` before its name"
     return f"if it is a procedure, write `call {use.text}`: other steps can then come before and after it"

@@ -133,7 +133,7 @@ def _lex_row(source: Source, number: int, diagnostics: list[Diagnostic]) -> _Row
         if kind in ("word", "symbol", "directory"):
             row.lexemes.append(Lexeme(cast(LexemeKind, kind), found, span))
             continue
-        if found in _SYMBOLS_OF_STEPS and _is_step_of_scenario(source, number):
+        if found in _SYMBOLS_OF_STEPS and is_step_of_scenario(source, number):
             row.lexemes.append(Lexeme("symbol", _SYMBOLS_OF_STEPS[found], span))
             continue
         if found not in known and (problem := _lexeme_error(kind, found, span)) is not None:
@@ -144,7 +144,7 @@ def _lex_row(source: Source, number: int, diagnostics: list[Diagnostic]) -> _Row
     return row
 
 
-def _is_step_of_scenario(source: Source, number: int) -> bool:
+def is_step_of_scenario(source: Source, number: int) -> bool:
     """Whether the line is in the block of a `scenario`, and is not an assertion."""
     lines = (source.line(above).partition("#")[0].rstrip() for above in range(number, 0, -1))
     own = next(lines)

@@ -112,8 +112,8 @@ def _constraint_notes(plan: ProofPlan, results: Sequence[DischargeResult]) -> It
 def _explain_failed_obligation(spec: ir.Spec, failed: DischargeResult) -> str:
     """Why a safety property is not proved, as a sentence about "it"."""
     o = failed.obligation
-    late = (each for each in spec.actions if each.qualified == o.action and each.is_handler and each.process_step)
-    step = next((step_title(spec, each) for each in late), o.action)
+    generated = (each for each in spec.actions if each.qualified == o.action and each.process_step)
+    step = next((f"`{step_title(spec, each)}`" for each in generated), o.action)
     match o.kind:
         case "kept":
             claim, denial = f"is preserved by {step}", f"is not preserved by {step}"

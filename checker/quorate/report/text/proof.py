@@ -20,7 +20,7 @@ from quorate.report.text.exploration import (
 from quorate.report.text.guarantees import guarantees_table, proof_scope_table
 from quorate.report.text.state_changes import brief_text
 from quorate.report.text.style import Cell, Style, format_seconds, paint_answer, printable, table
-from quorate.report.text.threads import lemma_facts
+from quorate.report.text.threads import lemma_facts, step_kind_text
 from quorate.report.text.trace import DEFAULT_VIEW, View, message_text, render_trace
 from quorate.report.text.translations import name_stale_translations
 from quorate.support.plurals import count
@@ -247,14 +247,14 @@ def _with_step_of_run(o: ObligationResult) -> ObligationResult:
 
 
 def _step_name(o: ObligationResult) -> str:
-    """The step of an obligation. That of a late request belongs to a generated role, so it is named after its call."""
+    """The step of an obligation. That of a process has a generated name, so it is named as in a run."""
     traces = (o.failure.trace, o.failure.run) if o.failure else ()
-    events = (step.process for trace in traces if trace for step in trace.steps[-1:] if step.action == o.action)
-    late = next((each.request for each in events if each is not None and each.kind == "late"), None)
-    return o.action if late is None else f"late {late.qualified}"
+    steps = (step for trace in traces if trace for step in trace.steps[-1:] if step.action == o.action)
+    return next(filter(None, map(step_kind_text, steps)), o.action)
 
 
 def _failure_sentence(o: ObligationResult) -> str:
+    step = _step_name(o)
     match o.kind:
         case _ if o.failure and o.failure.spurious:
             subject = f"`{o.name}`" if o.kind in ("range", "defined") else o.property
@@ -262,35 +262,35 @@ def _failure_sentence(o: ObligationResult) -> str:
         case "kept" | "step" if o.how == WITHOUT_SOLVER and o.failure and o.failure.run:
             return f"{o.property} is violated after {count(len(o.failure.run.steps), 'step')}"
         case "kept":
-            return f"{o.property} is not preserved by {_step_name(o)}"
+            return f"{o.property} is not preserved by {step}"
         case "invariant" | "lemma":
             return f"{o.property} is not inductive for this instance"
         case "step":
             denial = "does not hold" if o.failure and o.failure.reachable else "is not proved"
-            return f"{o.property} {denial} for {o.action or 'every step'}"
+            return f"{o.property} {denial} for {step or 'every step'}"
         case "initially":
             return f"{o.property} does not hold initially"
         case "derived":
             return f"{o.property} does not follow: {o.name}"
         case "pending":
-            return f"{o.property}: {o.action} can end the wait before the goal is reached"
+            return f"{o.property}: {step} can end the wait before the goal is reached"
         case "stable":
-            return f"{o.property}: {o.action} can make the goal false again"
+            return f"{o.property}: {step} can make the goal false again"
         case "ranking":
-            return f"{o.property}: {o.action} makes the ranking larger"
+            return f"{o.property}: {step} makes the ranking larger"
         case "stays":
-            return f"{o.property}: {o.action} interferes with the helpful step {helpful_step(o)}"
+            return f"{o.property}: {step} interferes with the helpful step {helpful_step(o)}"
         case "helpful":
             return f"{o.property}: no fair step makes the ranking smaller"
         case "range":
             variable, where = range_variable(o), f" in line {o.place.line}" if o.place else ""
             if o.action:
-                return f"{o.action} can put {variable} out of its range{where}"
+                return f"{step} can put {variable} out of its range{where}"
             return f"the initial value of {variable} can be out of its range"
         case "defined" if (error := _error_in_step(o)) and o.place:
             # An operation in another line may belong to another action.
             is_here = error.place and (error.place.file, error.place.line) == (o.place.file, o.place.line)
-            return f"{o.action}: line {o.place.line} can be undefined" + (f": {error.text}" if is_here else "")
+            return f"{step}: line {o.place.line} can be undefined" + (f": {error.text}" if is_here else "")
         case "defined" if denial := negated_name(o):
             return denial
         case _:

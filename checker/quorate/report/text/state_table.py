@@ -10,7 +10,7 @@ from dataclasses import replace
 from quorate.report.html.diagram import messages_in
 from quorate.report.text.state_changes import brief_text
 from quorate.report.text.style import printable
-from quorate.report.text.threads import place_text, position_variables, thread_states
+from quorate.report.text.threads import place_text, position_variables, shown_value, thread_states
 from quorate.report.text.trace import message_text
 from quorate.support.frozen import frozen
 from quorate.verdict import MapValue, ShownValue, Trace, Variable, show
@@ -41,7 +41,9 @@ class TableCell:
     """The thread whose place and values it shows, if the variable has positions."""
 
     def text_in(self, trace: Trace, n: int) -> str:
-        """The text of the cell in state `n`."""
+        """The text of the cell in state `n`. Networks have one message on each line."""
+        if self.network:
+            return _network_text(shown_value(trace, n, self.variable))
         if self.thread is None:
             return self.text(trace.states[n])
         thread = next((each for each in thread_states(trace, n, self.variable) if each.name == self.thread), None)
@@ -51,12 +53,10 @@ class TableCell:
         return "\n".join(map(printable, (place_text(thread.pause), *values)))
 
     def text(self, state: Sequence[ShownValue]) -> str:
-        """The text of the cell in a state. Networks have one message on each line."""
+        """The text of the cell in a state, if it shows neither a thread nor a network."""
         value = state[self.variable]
         if self.key is not None and isinstance(value, MapValue):
             value = value.entries[self.key][1]
-        if self.network:
-            return _network_text(value)
         return printable(brief_text(value))
 
 

@@ -1,12 +1,13 @@
 """The steps and states of processes as text, which reads like the log of a service."""
 
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import Literal
 
 from quorate.report.stored_names import interrupted_step
 from quorate.report.text.state_changes import brief_text, diff_values, selector_text
 from quorate.support.frozen import frozen
-from quorate.verdict import MapValue, ShownValue, Step, Trace, show
+from quorate.verdict import BagValue, MapValue, RecordValue, SetValue, ShownValue, Step, Trace, show
 from quorate.verdict.threads import Pause, ProcessEvent, Request, ThreadData
 
 type Detail = Literal["report", "scenario", "stored"]
@@ -16,6 +17,7 @@ An edit of the spec can change all these, and the run still has the same step.
 """
 
 RETURNS = "returns"
+CONTINUES = "continues"
 PICKS = "picks"
 CAN_STILL_RUN = "can still run"
 NEVER_RUNS = "never runs"
@@ -47,7 +49,7 @@ def deed_text(step: Step, detail: Detail = "report", arrow: str = "→") -> str:
         case "reply":
             words = [call, RETURNS, *result]
         case "resume":
-            words = ["continues"]
+            words = [CONTINUES]
         case "timeout" if event.has_run:
             words = [call, "times out", HAS_RUN]
         case "timeout" if event.may_run is not None:
@@ -59,6 +61,17 @@ def deed_text(step: Step, detail: Detail = "report", arrow: str = "→") -> str:
         case _:
             words = [call, *(f"{arrow} {value}" for value in result)]
     return " ".join(words) + choices_text(event) + _fault_text(step) + abandoned_text(event)
+
+
+def step_kind_text(step: Step) -> str | None:
+    """Return a step of a thread or a late request without its values, such as `Client.run:31 get returns`."""
+    event = step.process
+    if event is None:
+        return None
+    if event.thread is None or event.kind == "fault":
+        return f"`late {event.request.qualified}`" if event.kind == "late" and event.request else None
+    deed = deed_text(replace(step, process=replace(event, choices=(), late=(), may_run=None)), "stored")
+    return f"`{event.thread.role}.{event.thread.process}:{event.line} {deed}`"
 
 
 def _fault_text(step: Step) -> str:
@@ -103,7 +116,7 @@ def joined_deed_text(procedure: Step, reply: Step, arrow: str) -> str:
     event = reply.process
     assert event is not None
     ending = choices_text(event) + _fault_text(reply) + abandoned_text(event)
-    return f"{deed_text(procedure, arrow=arrow)}; {RETURNS}{ending}"
+    return f"{deed_text(procedure, arrow=arrow)}; {CONTINUES}{ending}"
 
 
 # --- changes ----------------------------------------------------------------------------------------
@@ -229,6 +242,25 @@ def thread_states(trace: Trace, n: int, i: int) -> Iterator[ThreadState]:
             if keys in entries and (variable.name in pause.live or (field.kind == "variable" and pause.kind != "idle"))
         }
         yield ThreadState(name, pause, values)
+
+
+def shown_value(trace: Trace, n: int, i: int) -> ShownValue:
+    """Return the variable `i` in state `n`. Late requests of global procedures lose their generated receiver."""
+    value = trace.states[n][i]
+    if not trace.variables[i].network:
+        return value
+    late = (each for step in trace.steps if step.process for each in step.process.late)
+    kinds = {each.message.name for each in late if each.request.callee is None}
+
+    def plain(item: ShownValue) -> ShownValue:
+        return replace(item, fields=item.fields[:-1]) if isinstance(item, RecordValue) and item.name in kinds else item
+
+    match value:
+        case BagValue(items):
+            return BagValue(tuple((plain(item), copies) for item, copies in items))
+        case SetValue(members):
+            return SetValue(tuple(map(plain, members)))
+    return value
 
 
 def position_variables(trace: Trace) -> list[int]:

@@ -22,6 +22,7 @@ from quorate.report.text.threads import (
     is_answered_at_once,
     joined_deed_text,
     place_text,
+    shown_value,
     thread_change_texts,
     thread_states,
 )
@@ -365,7 +366,7 @@ def _whole_state(trace: Trace, n: int, shown: tuple[int, ...]) -> tuple[tuple[st
     variables = (
         (
             trace.variables[i].full_name,
-            printable(brief_text(_without_single_node(trace.variables[i], trace.states[n][i]))),
+            printable(brief_text(_without_single_node(trace.variables[i], shown_value(trace, n, i)))),
             n > 0 and trace.states[n][i] != trace.states[n - 1][i],
         )
         for i in shown

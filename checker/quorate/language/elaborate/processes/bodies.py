@@ -1,6 +1,7 @@
 """Elaboration of statements with control flow into a graph. All other statements are left to `BodyElaborator`.
 
 A procedure with pauses or a result is elaborated once by itself, for its errors, and again at each use.
+So no typed code has to be copied, and each use has its own pauses and names.
 """
 
 from collections.abc import Sequence
@@ -417,7 +418,10 @@ class GraphBuilder:
         *,
         is_atomic: bool,
     ) -> ir.Binder | None:
-        """Add the use of a procedure within the thread or step, and return the name of its result."""
+        """Add the use of a procedure within the thread or step, and return the name of its result.
+
+        `on timeout` is refused if the procedure only has a `wait` that never times out: it would silently do nothing.
+        """
         procedure = used_procedure(self.symbols, tree, scope.role)
         pause = None if procedure is None else first_pause(self.symbols, procedure)
         called = tree.value if isinstance(tree, s.LetStatement) else tree

@@ -1,4 +1,8 @@
-"""Formulas about a thread: `n.elect is working`, its fields, and the parts of a pending call."""
+"""Formulas about a thread: `n.elect is working`, its fields, and the parts of a pending call.
+
+Only lemmas and proofs can read locals, arguments and results. A dead one is blank, so an invariant about it could
+hold by accident.
+"""
 
 from collections.abc import Sequence
 

@@ -82,6 +82,7 @@ class LateRequests:
         return callers, [*found.values()]
 
     def _enter_kinds_of(self, procedure: Procedure, name: str, callers: dict[str, dict[str, Role]]) -> None:
+        """Declare its messages. If links can fail, each calling role has its own kind, because `from` has one type."""
         symbols, span = self._symbols, procedure.span
         parameters, _ = bind_value_parameters(self._ex, procedure.item.parameters, Scope(role=procedure.role))
         if not all(is_storable(each.type) for each in parameters):
