@@ -744,6 +744,13 @@ def test_an_empty_list_of_hidden_steps_allows_no_silent_step(tmp_path: Path) -> 
     assert RunChecker(spec_of(TELLER), read_map(str(path))).check(lines).answer.answer is NO
 
 
+def test_a_step_that_the_map_forbids_is_not_tried_before_a_rejection() -> None:
+    wide = "    action jump(items in Set[0..99])\n        skip\n"
+    spec = spec_of(TELLER.replace("    action bump\n", wide + "    action bump\n"))
+    lines = [TELLER_HEAD, {"node": "a", "sent": [message("1", "Count", "a", n=1)]}]
+    assert RunChecker(spec, NameMap(most_hidden=0)).check(lines).answer.answer is NO
+
+
 def test_an_action_that_a_line_names_can_still_be_silent() -> None:
     lines = [TELLER_HEAD, {"node": "a", "action": "bump"}, {"node": "a", "sent": [message("1", "Count", "a", n=2)]}]
     assert RunChecker(spec_of(TELLER)).check(lines).answer.answer is YES

@@ -46,7 +46,7 @@ class InputSteps:
 
     `is_stated`: the user has given this number, so it is not a limit of the search.
     `defers`: no other node can see a silent step, so those at the end of an input are left to the node's next event.
-    Afterwards, `needs_more` says whether a further silent step would have reached a new run.
+    Afterwards, `needs_more` says whether a silent step beyond the limit of the search would have reached a new run.
     """
 
     def __init__(
@@ -56,7 +56,7 @@ class InputSteps:
         spec = steps.driver.spec
         self._may_be_silent = [not always_sends(action) for action in spec.actions]
         self._silent = {number for number in silent if self._may_be_silent[number]}
-        self._max_silent, self._defers = max_silent, defers
+        self._max_silent, self._is_stated, self._defers = max_silent, is_stated, defers
         self.needs_more = False
         breaks = any(action.origin is ir.Origin.BREAK_CONNECTIONS for action in spec.actions)
         # The kinds of messages that can leave the network within an input, without being received.
@@ -140,7 +140,7 @@ class InputSteps:
                 heappush(
                     todo, (cost + _SILENT_COST, next(numbers), row + 1, self._take_silent_steps(here, resolved, free))
                 )
-            else:
+            elif not self._is_stated:
                 beyond.append(self._take_silent_steps(here, resolved, free))
         tried += failed[len(self.steps.left_of_input[resolved.place].sent or ())]  # if this run came furthest
         source = chain.from_iterable(beyond)

@@ -120,7 +120,7 @@ class BehaviourSearch:
     @property
     def lacks_hidden_steps(self) -> bool:
         """Whether the limit of the search, and not one that the user has stated, has excluded a run."""
-        return self.hides_more or (self.inputs is not None and self.inputs.needs_more and not self.unseen.is_stated)
+        return self.hides_more or (self.inputs is not None and self.inputs.needs_more)
 
     def first_points(self, runs: Iterable[Hypothesis]) -> list[SearchPoint]:
         gaps = tuple((lane, gap.size) for (lane, nth), gap in self.survey.gaps.items() if nth == 0)
