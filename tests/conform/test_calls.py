@@ -11,6 +11,8 @@ from quorate.interpret.instance import instantiate
 from quorate.language import ir
 from quorate.language.passes.call_records import RESULT, call_parts, ended_call, pick_name
 from quorate.language.passes.pipelines import prepare_for_traces
+from quorate.report.results import PLAIN
+from quorate.report.text.conform import report
 from quorate.scenarios.documents import trace_value
 from quorate.source import SpecError
 from quorate.verdict import Conforms
@@ -87,6 +89,11 @@ def test_an_impossible_call_is_rejected_with_its_reason(tmp_path: Path, events: 
     found = check(tmp_path, counter(), [HEAD, *events])
     assert (found.answer, found.accepted) == (Conforms.NO, len(events) - 1)
     assert found.fault is not None and any(reason in text for text in found.fault.obstacles[0].differences)
+
+
+def test_a_report_does_not_show_the_recorded_parts_of_a_call_as_choices(tmp_path: Path) -> None:
+    text = report(check(tmp_path, counter(), [HEAD, read("a", 0), read("a", 0)]), PLAIN)
+    assert "read() → 0; continues" in text and "picks" not in text
 
 
 def test_a_procedure_without_lines_can_be_hidden(tmp_path: Path) -> None:

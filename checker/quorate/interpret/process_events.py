@@ -23,7 +23,7 @@ from quorate.verdict.threads import LateRequest, NamedValues, Pause, ProcessEven
 LATE_REQUESTS = "late requests"
 """The name under which all steps that run or lose a late request are counted."""
 
-_GENERATED_CHOICES = ir.Origin.LATE, ir.Origin.DUPLICATED, ir.Origin.TURNS
+_GENERATED_CHOICES = ir.Origin.LATE, ir.Origin.RECORDED, ir.Origin.DUPLICATED, ir.Origin.TURNS
 
 _rewritten: WeakKeyDictionary[Interpreter, dict[int, ir.Expr]] = WeakKeyDictionary()
 

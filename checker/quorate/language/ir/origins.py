@@ -49,6 +49,7 @@ class Origin(enum.Enum):
     DUPLICATED = enum.auto()  # whether a received message stays in transit
     KEEPS_CONNECTIONS = enum.auto()  # whether a crash leaves old connections
     LATE = enum.auto()  # whether the requests of threads that give up stay in transit
+    RECORDED = enum.auto()  # an argument or the result of a call that ends, for the comparison with a trace
     RESULT = enum.auto()  # of a called procedure
     PARAMETER = enum.auto()  # of the step that an `IdleStep` describes
 

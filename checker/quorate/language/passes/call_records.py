@@ -66,7 +66,7 @@ def _with_records(spec: ir.Spec, action: ir.ActionDecl, records: dict[str, ir.Va
         for part, type_ in call_parts(spec, step.procedure).items():
             if part != RESULT or step.kind == "reply":
                 binder = ir.Binder(pick_name(step.procedure, part), type_, cell_value(own[part], keys, span), span)
-                added.append(ir.Pick(binder, None, span))
+                added.append(ir.Pick(replace(binder, origin=ir.Origin.RECORDED), None, span))
             added.append(_record_statement(own[part], keys, []))
 
     def extend(line: ir.Statement) -> Body:
