@@ -22,6 +22,7 @@ HEAD = """spec Service
 sort Node
 constant N: 1..3
 type Count = 0..
+order Epoch from zero
 state count: 0..2 = 0
 procedure get(): 0..2
     return count
@@ -67,6 +68,8 @@ IN_A_PROCESS = {
     "x := Db.rows": "Q0401 `let x = call n.get()`",
     "x := get()": "Q0304 `let x = call get(…)`",
     "wait\nrequire b": "Q0471 write `wait until b`, or `if`",
+    "wait\npick e in Epoch where e > zero": "Q0471 use `.next`",
+    "wait\npick d, e in Epoch where e > d": "Q0471 use `.next`",
     "wait\nguarded()": "Q0471 write `wait until b`",
     "while true\n    require b\n    wait": "Q0471 write `wait until b`",
     "while true\n    if b\n        wait": "Q0472 on this path, `b` is false",

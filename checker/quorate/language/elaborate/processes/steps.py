@@ -5,6 +5,7 @@ from dataclasses import replace
 from typing import Literal
 
 from quorate.language import ir
+from quorate.language import types as t
 from quorate.language.elaborate import generated
 from quorate.language.elaborate.context import Procedure, Role, Scope
 from quorate.language.elaborate.formulas.binders import binder_use
@@ -174,11 +175,19 @@ class ThreadSteps:
             self.bodies.report.add("Q0474", message, line.span, hint, ("the step ends here", failure.span))
 
     def _report_guards(self, body: Body, pause: Span) -> None:
-        """Report each `require` in a step that begins at a pause. It would also undo the lines above it."""
-        report = self.bodies.report
+        """Report each `require` in a step that begins at a pause. It would also undo the lines above it.
+
+        A filtered `pick` from a whole order is reported too. The end of the order in an instance could fail its check.
+        """
+        report, note = self.bodies.report, ("the thread can come from this pause", pause)
         known = {each.span for each in report.diagnostics if each.code == "Q0471"}
-        for line in Interruptions(self.bodies.symbols, self.role).statements_with_callees(body):
-            if isinstance(line, ir.Require) and line.origin is not ir.Origin.OTHER_ENDING and line.span not in known:
-                hint = f"write `wait until {line.condition.span.text}`, or `if`"
-                note = ("the thread can come from this pause", pause)
-                report.add("Q0471", "`require` is not allowed after a pause", line.span, hint, note)
+        lines = Interruptions(self.bodies.symbols, self.role).statements_with_callees(body)
+        for line in (line for line in lines if line.span not in known):
+            match line:
+                case ir.Require() if line.origin is not ir.Origin.OTHER_ENDING:
+                    hint = f"write `wait until {line.condition.span.text}`, or `if`"
+                    report.add("Q0471", "`require` is not allowed after a pause", line.span, hint, note)
+                case ir.Pick(ir.Binder(domain=None, type=t.Order(name))) if line.where is not None:
+                    message = f"`pick` with `where` cannot range over all of `{name}` after a pause"
+                    hint = "use `.next`, or pick the value in a procedure that you `call`"
+                    report.add("Q0471", message, line.span, hint, note)
