@@ -282,6 +282,48 @@ def test_a_scenario_compares_the_parts_of_a_call_that_the_state_has_forgotten(li
     assert scenario_result(lines, FORGETFUL).status is (Status.HOLDS if holds else Status.VIOLATED)
 
 
+TWO_STORES = """spec TwoStores
+single role Primary
+    durable written: Bool = false
+    procedure put()
+        written := true
+
+single role Backup
+    durable copied: Bool = false
+    procedure put()
+        copied := true
+
+single role Client
+    durable strict: Bool = true
+    process write
+        call Primary.put() on timeout
+            if strict
+                crash
+        call Backup.put()
+
+instance small
+    messages <= 1
+"""
+
+
+@pytest.mark.parametrize(
+    ("line", "holds"),
+    [
+        ("Client crashes; Primary.put() can still run", True),
+        ("Client crashes; Backup.put() can still run", False),
+        ("blocked Client timeout", False),  # it ends in the written `crash`
+        ("blocked put times out", False),
+    ],
+)
+def test_a_scenario_tells_the_roles_of_requests_apart_and_sees_a_timeout_that_crashes(line, holds):
+    assert scenario_result(["write starts", line], TWO_STORES).status is (Status.HOLDS if holds else Status.VIOLATED)
+
+
+def test_a_late_request_needs_its_role_if_several_have_the_procedure():
+    with pytest.raises(SpecError, match="`put` can mean"):
+        scenario_result(["write starts", "Client crashes; put() can still run"], TWO_STORES)
+
+
 def test_explore_compares_the_parts_of_a_call_that_the_state_has_forgotten():
     session = session_after(f"{ONE}\nput", FORGETFUL)
     assert session.steps_named("put(1) returns 1")

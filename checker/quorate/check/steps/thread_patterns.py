@@ -91,15 +91,16 @@ class ServedCalls:
 @frozen
 class CallPattern:
     procedure: str
+    role: str | None
     callee: str | None
     arguments: Mapping[str, _Spellings]
 
     def fits(self, request: Request) -> bool:
         """Return whether a request has these parts, as far as it is known."""
-        if request.arguments is None:
-            return request.procedure == self.procedure
-        is_same = request.procedure == self.procedure and self.callee in (None, request.callee)
-        return is_same and _has_values(request.arguments, self.arguments)
+        return (request.procedure, request.role) == (self.procedure, self.role) and (
+            request.arguments is None
+            or (self.callee in (None, request.callee) and _has_values(request.arguments, self.arguments))
+        )
 
 
 @frozen
@@ -261,7 +262,7 @@ class _Resolver:
         return (
             (action.process_step.kind if action.process_step else "lost") in kinds
             and all(parts[name] == word for name, word in actual.items() if name in parts)
-            and ("fault" in parts or action.within is None)
+            and ("fault" in parts or not actual["sync"])  # a written `crash` is an outcome of the step
             and ("fate" not in parts or (position is not None and position.kind == "call"))
         )
 
@@ -296,12 +297,17 @@ class _Resolver:
         known = [each for each in self._spec.called_procedures if each.messages]
         hint = f"these can be late: {list_names(map(short_name, known)) or 'none'}"
         error = UnknownPart(f"`{parts['procedure']}` is not a procedure with late requests", hint)
+        found: dict[str, CallPattern] = {}
         for called in (each for each in known if short_name(each) == parts["procedure"]):
             try:
-                return self._resolve_call(called, parts)
+                found[called.name] = self._resolve_call(called, parts)
             except UnknownPart as other:
                 error = other
-        raise error
+        if not found:
+            raise error
+        if len(found) > 1 and parts["procedure"] not in found:  # a global procedure has no other name
+            raise UnknownPart(f"`{parts['procedure']}` can mean {list_names(found)}", "write one of these")
+        return found.get(parts["procedure"]) or next(iter(found.values()))
 
     def _resolve_call(self, called: ir.CalledProcedure, parts: Mapping[str, str]) -> CallPattern:
         callee = None
@@ -310,7 +316,7 @@ class _Resolver:
                 raise UnknownPart(f"`{called.name}` is not a procedure of a node", f"remove `{parts['callee']}.`")
             callee = self._node(next(x.type for x in self._spec.roles if x.name == called.role), parts["callee"])
         arguments = self._bind(called.name, called.parameters, parts.get("arguments", ""))
-        return CallPattern(short_name(called), callee, arguments)
+        return CallPattern(short_name(called), called.role, callee, arguments)
 
     def _pick(self, action: ir.ActionDecl, name: str, text: str) -> tuple[str, _Spellings]:
         picks = (each.binder for each in walk_with_callees(self._spec, (action,)) if isinstance(each, ir.Pick))
