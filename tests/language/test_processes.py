@@ -149,6 +149,12 @@ AFTER_A_PROCESS = {
         "Q0426 write `crash` before the pause"
     ),
     "fair Node.timeout": "Q0426 a fault may happen",
+    "fair any put": "Q0423 write `fair put`",
+    "fair any Node.run or get": "Q0423 write `fair get`",
+    "    volatile seen: Set[Ballot] = {}\n"
+    "    process other\n        let k = size(seen)\n        wait\n        b := k > 1\norder Ballot": (
+        "Q0476 assign it to a variable of the thread"
+    ),
     "invariant I\n    forall n in Node: n.run.v < 2": "Q0477 only lemmas and proofs",
     "    process other\n        busy: wait\ninvariant I\n    forall n in Node: n.other == busy": "Q0201 other is busy",
     "invariant I\n    not sent put": "Q0477 only lemmas and proofs",

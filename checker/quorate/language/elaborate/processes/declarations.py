@@ -239,7 +239,7 @@ class Processes:
         alone = ir.FairChoice((action.qualified,), tuple(range(len(action.parameters))))
         conditions: list[ir.Fairness] = []
         for each in action.fairness_conditions:
-            if each.strength == "strong" or (each.choice is not None and replace(each.choice, number=0) != alone):
+            if each.strength == "strong":
                 conditions.append(each)
                 continue
             for test, choice in (attempt, each.choice), (build.not_(attempt), replace(alone, number=next(numbers))):

@@ -138,7 +138,10 @@ class StoredTypes:
             case ir.Length(ir.Node(type=t.Seq(index))):
                 return index
             case ir.Size(operand) if isinstance(operand.type, t.Set):
-                return t.Range(_number(0), _count(_item(self._of(operand, names))))
+                item = _item(self._of(operand, names))
+                if isinstance(item, t.Order) and self._symbols.role_of(item) is None:
+                    raise UnknownRange  # its `size` as a bound would give the order an end, also for liveness
+                return t.Range(_number(0), _count(item))
             case _:
                 raise UnknownRange
 

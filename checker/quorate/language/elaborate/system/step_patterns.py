@@ -95,8 +95,8 @@ class StepPatterns:
             return [(action.qualified, fairness)]
         if not (members := self._fair_members(action)):
             self.steps.fairness.check_may_be_fair(replace(action, is_fault=True), pattern.span)
-        if not family.is_aligned and fairness.choice is not None and fairness.choice.parameters:
-            message = f"`{action.qualified}` is a called procedure, whose arguments cannot be names from `forall` here"
+        if not family.is_aligned:  # a choice stays enabled while one request follows another, so one would have to run
+            message = f"`{action.qualified}` is a called procedure, which cannot be part of `fair any`"
             self.ex.report.error(
                 "Q0423", message, pattern.span, f"write `fair {action.qualified}` for each of its calls"
             )
