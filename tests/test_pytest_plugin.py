@@ -245,6 +245,7 @@ def test_specs_are_collected_only_if_enabled(project: Path) -> None:
     assert "light.spec::broken::verdict" in run(project, "--collect-only", "-q", "light.spec").stdout
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_python_tests_have_a_fixture(project: Path) -> None:
     (project / "test_light.py").write_text(PYTHON)

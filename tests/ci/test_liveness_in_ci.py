@@ -102,6 +102,7 @@ def judge(text: str, name: str, **settings) -> Callable[..., Result]:
 # --- what is proved ---------------------------------------------------------------------------------
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_ci_proves_safety_and_says_that_liveness_is_only_checked(capsys: pytest.CaptureFixture[str]) -> None:
     Path("a.spec").write_text(UNPROVABLE)

@@ -85,7 +85,7 @@ def test_expected_violations(
     golden(f"violation_{spec}_{instance}", output(f"specs/{spec}.spec", engine, instance))
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize("name", MUTANTS)
 def test_mutants(name: str, output: Output, golden: Golden, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     mutant = load_mutant(ROOT / "tests" / "mutants" / f"{name}.mutant")

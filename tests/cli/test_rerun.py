@@ -109,6 +109,7 @@ def test_it_follows_a_library_and_a_configuration(rerun):
     assert session.after("M.cfg", config.format(0)) == 0
 
 
+@pytest.mark.costly
 def test_it_follows_what_the_jobs_of_ci_read(rerun):
     files = {"main.spec": MAIN, "parts/base.spec": BASE.format(2), "quorate.toml": 'paths = ["main.spec"]'}
     files["main.spec"] = MAIN.replace("extends base", "extends parts/base")

@@ -111,6 +111,7 @@ def test_a_scenario_in_the_baseline_does_not_end_the_look(door, capsys):
     assert run(["ci"]) == 1 and "Once is violated" in capsys.readouterr().out
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_pytest_has_a_test_for_each_scenario(door):
     door.write_text(replaced(DOOR + SCENARIO, BUG, UNCHECKED))

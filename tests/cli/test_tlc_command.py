@@ -548,6 +548,7 @@ def test_a_dump_follows_the_verdict_and_keeps_the_code_of_a_violation(tlc: Tlc) 
     assert tlc("-dump dot empty Stairs", "")[0] == 0 and "digraph" in Path("empty.dot").read_text()
 
 
+@pytest.mark.costly
 @pytest.mark.compiler
 @pytest.mark.slow
 def test_the_search_for_a_graph_ends_at_the_time_limit(tlc: Tlc) -> None:

@@ -59,6 +59,7 @@ def test_damaged_specs_give_only_diagnostics(batch: int) -> None:
     assert 0 < loaded < READ_EACH, "the damage is too heavy, or too light"
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_work_on_damaged_specs_is_limited_by_their_length() -> None:
     bases: set[str] = set()

@@ -25,6 +25,7 @@ def test_the_page_shows_the_corrections_that_are_tested() -> None:
         assert f"-{old}" + "".join(f"+{line}\n" for line in new.splitlines()) in page
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_the_corrections_repair_all_fixed_schedules(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]

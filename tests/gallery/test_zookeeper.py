@@ -117,6 +117,7 @@ def test_disks_must_have_the_same_data(run: Path) -> None:
     assert "s2: transactions that are different in another copy: 1, from 0x100000001" in translate(run).disk_faults
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_uptodate_can_arrive_after_the_first_proposal(run: Path) -> None:
     edit(run, "s2.log", r"^(.*i UPTODATE.*\n)((?:.*\n)*?.*i PROPOSAL.*\n)", r"\2\1")

@@ -106,6 +106,7 @@ def test_the_work_of_shortening_has_a_limit(monkeypatch):
     assert steps(hunted(), "Closed") > 30
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_seed_repeats_a_hunt_on_any_number_of_threads():
     def timeless(seed, threads):

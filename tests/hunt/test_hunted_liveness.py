@@ -60,6 +60,7 @@ instance i
 """
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_lost_message_is_found_among_more_states_than_a_search_can_store():
     trace = result(hunted(GOSSIP.format(repair="skip", nodes=5)), "Spreads").trace

@@ -73,7 +73,7 @@ def test_a_relation_of_the_sample_is_a_candidate(text: str, clause: str) -> None
     assert clause in clause_texts(spec, [each.formula for each in ClauseSource(spec).derived_candidates])
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize("text", [POOL, QUEUE], ids=["pool", "queue"])
 def test_a_counter_is_proved_without_lemmas_or_instances(text: str) -> None:
     assert repair(loaded(text), OPTIONS).proved

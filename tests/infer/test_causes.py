@@ -76,7 +76,7 @@ def repaired(text):
     return repair(spec(text), RepairOptions(ProofOptions(jobs=1, cache=False)))
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @with_each_spec
 def test_causes_give_the_lemmas(text):
     found = repaired(text)

@@ -131,7 +131,7 @@ def test_a_fact_about_a_log_covers_its_prefix(clause):
     assert clause in derived(JOURNAL)
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["refinement/paxos_consensus", "chain_replication", "floodset"])
 def test_all_derived_clauses_can_be_written_as_lemmas(name):

@@ -155,6 +155,7 @@ def test_no_checkpoint_proves_a_property_that_a_long_run_violates(checkpoints_at
     assert {p.name for found in reported for p in found.proved_properties if p.kind != "lemma"} == {"Safe", "Asked"}
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.compiler
 def test_a_search_stops_if_its_clauses_only_grow(monkeypatch):

@@ -108,6 +108,7 @@ def test_a_ranking_that_fits_only_the_instance_is_not_written() -> None:
     assert "a ranking fits the states of small instances, but" in message(found)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.compiler
 def test_each_clause_gets_a_proof_and_a_wrong_one_becomes_a_comment() -> None:
@@ -160,6 +161,7 @@ def test_processes_are_ranked_by_their_labels_and_a_lock_has_a_holder() -> None:
     assert not inferred(replaced(LOCKED, ("    is_locked := false\n", ""))).proved
 
 
+@pytest.mark.costly
 def test_the_search_asks_for_an_instance() -> None:
     assert "needs a small instance" in message(inferred(RETRIES.partition("instance")[0]))
 

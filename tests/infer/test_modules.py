@@ -69,6 +69,7 @@ def test_a_mutant_of_a_module_is_not_repaired(name, tmp_path):
     assert found.repaired is None and [each.name for each in found.verdict.violations] == ["Inv"]
 
 
+@pytest.mark.costly
 def test_a_map_whose_keys_are_options_is_in_the_candidates():
     text = """\
 spec Roles

@@ -159,6 +159,7 @@ def test_integers_and_sets_agree_with_python(number: Formula, whole: Formula, na
     assert value_of(f"{whole[0]} == {{{elements}}}", names) is True
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @given(states, st.integers(-1, 4))
 @settings(max_examples=100)

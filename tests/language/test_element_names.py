@@ -24,6 +24,7 @@ def test_prefixes(sorts: list[str], expected: list[str]) -> None:
     assert [element_prefixes(sorts)[name] for name in sorts] == expected
 
 
+@pytest.mark.costly
 @given(WORDS)
 def test_names_of_elements_are_unique(sorts: list[str]) -> None:
     names = [

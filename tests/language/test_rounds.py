@@ -71,6 +71,7 @@ def test_one_byzantine_message_is_in_transit_at_a_time() -> None:
     assert body(remembered, "Node.lie Word")[2] == "require Not((Word(value, self, to) in BagItems(flying Word)))"
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_byzantine_nodes_can_send_any_message_in_each_round() -> None:
     """All combinations of messages that two nodes can receive in two rounds are reached, whether old ones are stored or

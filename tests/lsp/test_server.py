@@ -145,6 +145,7 @@ def at(line: int, character: int) -> dict[str, int]:
     return {"line": line, "character": character}
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_name_is_broken_and_fixed_and_an_instance_is_checked(editor: Editor) -> None:
     (error,) = editor.change(replaced(LOCK, ("require holders", "require holdrs")))

@@ -183,6 +183,7 @@ def test_servers_end_when_their_cluster_is_killed(tmp_path: Path) -> None:
     assert all(ends(server) for server in servers)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_the_prompt(tmp_path: Path) -> None:
     script = "put x 5\nget x\ncas x 5 six\ncas x 5 7\nkill s1\nget x\nrestart s1\nadd s3\nstatus\nkill s9\nquit\n"

@@ -176,7 +176,7 @@ def agreed(
     return runs[0]
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize("seed", range(50))
 @pytest.mark.slow
 def test_a_fair_run_is_found_exactly_if_there_is_one(seed: int, compiled: CompiledRuns | None) -> None:

@@ -137,7 +137,7 @@ def test_engines_that_expand_refuse_them(form: Callable[[int], str]) -> None:
         reduced(question_of(large, large.instances[0], Options()), Options())
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("value", ["v", "v + v + v + v"], ids=["paths", "statements"])
 def test_a_step_that_would_overflow_the_stack_is_refused(value: str) -> None:

@@ -111,7 +111,7 @@ def without_memory(answer: dict[str, Any]) -> dict[str, Any]:
     return {key: value for key, value in answer.items() if key != "bytes"}
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize("threads", [1, 2, 4])
 @pytest.mark.parametrize("slots", [1024, 1 << 20])
 @pytest.mark.parametrize("flags", [(), ("-DHASH_COMPACT",), (COMPRESSED,)])
@@ -225,7 +225,7 @@ def test_state_that_does_not_fit_ends_the_search(toy: Toy) -> None:
     assert toy(Run(2), "-DOVERFLOW_AT=6")["outcome"] == CAPACITY
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("group", [1, 3])  # a key with ties, and a key that is always equal
 @pytest.mark.parametrize("flags", [(), ("-DHASH_COMPACT",)])
@@ -252,6 +252,7 @@ def test_seven_elements_do_not_cost_seven_factorial(toy: Toy) -> None:
     assert answer["permutations"][0] < 40 * answer["transitions"]
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_listed_group_stores_one_state_of_each_orbit(toy: Toy) -> None:
     answer = toy(Run(2), "-DGROUP=2")

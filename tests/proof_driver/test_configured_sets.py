@@ -78,6 +78,7 @@ def test_a_command_shows_only_the_proof_for_the_configured_set(command, text, tm
     assert not any(words in shown for words in ("Q0902", "undefined", "not preserved", "violate", "unknown"))
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_the_api_falls_back_too(tmp_path):
     verdict = api.load(written(tmp_path, FOLD)).prove(jobs=1)

@@ -80,6 +80,7 @@ def untranslated(monkeypatch):
 # --- the command ------------------------------------------------------------------------------------
 
 
+@pytest.mark.costly
 def test_a_counterexample_has_its_state_and_its_edit(prove, untranslated):
     code, out, _ = prove("--watch grants")
     assert code == 4 and "Mutex is not preserved by Enter" in out

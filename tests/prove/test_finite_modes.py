@@ -44,6 +44,7 @@ def test_bounded_check_and_exploration_find_the_same_shortest_violation(path: Pa
         assert short.assurance is Assurance.BOUNDED and short.depth_bound == depth - 1
 
 
+@pytest.mark.costly
 def test_bounded_check_finds_shortest_witnesses() -> None:
     two_phase = load(SPECS / "two_phase_commit.spec").spec
     explored = check(two_phase, two_phase.instances[0], Options(deadlock=False), engine=INTERPRETER)

@@ -233,7 +233,7 @@ proof Arrives
 """
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("edits", "reason"),
@@ -249,6 +249,7 @@ def test_step_changes_only_the_sets_of_its_kinds_of_messages(edits: list[tuple[s
     assert reason in why(text, "Arrives") if reason else verdict(text).assurance is Assurance.PROVED
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_interval_for_each_node_is_finite() -> None:
     text = replaced(RELAY, ("single role Sink", "sort Sink\nrole Sink"), ("action chat", "action chat(k in Sink)"))

@@ -307,6 +307,7 @@ def test_examples_on_error_pages_raise_their_error(code: str) -> None:
     assert verdict(shown["spec ok"]).assurance is Assurance.PROVED
 
 
+@pytest.mark.costly
 def test_smt2_files_are_unsatisfiable(tmp_path: Path) -> None:
     found = verdict((SPECS / "lock_epochs.spec").read_text(encoding="utf-8"), audit=Audit(tmp_path))
     solved = [o for o in found.obligations if o.how not in ("frame", "form")]

@@ -122,6 +122,7 @@ def test_the_laws_do_not_prove_its_mutant(name):
     child.close()
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_counterexample_has_a_real_path():
     found = verdict(replaced(FOLDERS, ("f not in above(target)", "f != target and parent[target] != f")))

@@ -25,7 +25,7 @@ liveness Served
 """
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize("line", ["", "assume size(Index) >= 2 and Capacity < size(Index)\n"])
 def test_the_report_names_the_endless_order_which_may_have_a_lower_bound(line: str) -> None:
     found = verdict(JOURNAL + line)

@@ -210,7 +210,7 @@ def test_gallery_is_validated_at_length(path):
     assert 2 * len(found.untested) < found.paths and found.refuted
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", ["safety", "values", "formulas", "hints", "counting", "transit"])
 def test_random_specs_are_validated(kind):

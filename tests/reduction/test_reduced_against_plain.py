@@ -47,7 +47,7 @@ def test_random_protocols_agree(number: int) -> None:
     assert campaign.checked["reductions_agree"] > campaign.unsupported["reductions_agree"]
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize("number", range(40 if THOROUGH else 2))
 def test_random_aggregates_agree(number: int) -> None:
     campaign = Campaign(0)

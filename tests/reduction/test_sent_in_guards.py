@@ -133,6 +133,7 @@ def test_the_test_of_a_complete_search_notices_a_message_that_dies_too_early() -
         search(asked, replace(parts, lifetimes=(wrong,)), Options(threads=1))
 
 
+@pytest.mark.costly
 @pytest.mark.compiler
 @pytest.mark.slow
 @pytest.mark.optimised

@@ -91,7 +91,7 @@ def test_each_report_recommends_a_lemma(command, tmp_path, monkeypatch):  # noqa
     assert read_document(document)[0].needs_declared_network
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.compiler
 @pytest.mark.parametrize("edits", [(), (BAG, TWICE)], ids=["order", "single delivery"])

@@ -166,7 +166,7 @@ instance five
 """
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 def test_the_names_of_lanes_and_the_state_stay_in_view(browser: Browser, tmp_path: Path) -> None:
     (spec := tmp_path / "five.spec").write_text(FIVE)
     page = tmp_path / "five.html"
@@ -288,7 +288,7 @@ def test_no_text_is_cut_off_and_logs_wrap_between_entries(
     assert reader.complaints() == []
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 def test_light_and_dark(browser: Browser, raft: Path) -> None:
     paper = "getComputedStyle(document.body).backgroundColor"
     light, dark = Reader(browser, raft).ask(paper), Reader(browser, raft, theme="dark").ask(paper)
@@ -372,7 +372,7 @@ def test_the_state_graph_can_be_walked(browser: Browser, graph: Path) -> None:
     assert reader.complaints() == []
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 def test_the_graph_can_be_searched_moved_and_filtered(browser: Browser, graph: Path) -> None:
     from selenium.webdriver.common.keys import Keys
 

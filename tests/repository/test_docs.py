@@ -56,17 +56,21 @@ def test_example_of_a_fault_leads_to_it(block: Block) -> None:
     assert [p.code for p in check(spec, decl).failures] == [block.code]
 
 
+def _marks_of(page: Path) -> list[pytest.MarkDecorator]:
+    """A first build with Go includes its standard library."""
+    needs_go = pytest.mark.skipif(not shutil.which("go"), reason="no Go (conda-forge: go-nocgo)")
+    return [pytest.mark.costly, needs_go] if "```go\n" in page.read_text(encoding="utf-8") else []
+
+
 def test_pages_show_outputs() -> None:
     assert {"README.md", "tutorial.md"} <= {page.name for page in RUN}
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("page", RUN, ids=lambda page: page.stem)
+@pytest.mark.parametrize("page", [pytest.param(page, id=page.stem, marks=_marks_of(page)) for page in RUN])
 def test_commands_print_what_the_page_shows(page: Path, tmp_path: Path, request: pytest.FixtureRequest) -> None:
     """Runs the commands of a page in order, in a directory that is empty or has the files of a checkout."""
     text = page.read_text(encoding="utf-8")
-    if "```go\n" in text and not shutil.which("go"):
-        pytest.skip("no Go (conda-forge: go-nocgo)")
     if "Begin in an empty directory" not in text:
         for entry in ROOT.glob("[!.]*"):
             (tmp_path / entry.name).symlink_to(entry)

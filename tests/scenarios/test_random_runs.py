@@ -101,7 +101,7 @@ def test_the_scenarios_of_paxos_find_each_bug_but_a_missing_guard(tmp_path):
     assert [name for name in passes if passes[name]] == ["correct", "old_prepare_answered"]
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize("is_module", [False, pytest.param(True, marks=pytest.mark.compiler)])
 def test_the_options_choose_the_runs(is_module, tmp_path):
     path = written(tmp_path, CACHE) if is_module else ROOT / "specs/lease.spec"

@@ -89,6 +89,7 @@ instance many
 """
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_an_attempt_that_still_grows_after_half_of_its_work_ends():
     spec, reports = spec_of(SWITCHES), []

@@ -97,7 +97,7 @@ def test_large_counts_are_estimated(monkeypatch):
     assert "variables in the first 65,536 states" in as_text(loads(WIDE).check(engine="plain", coverage=True))
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize("engine", ["interpreter", pytest.param("plain", marks=pytest.mark.compiler)])
 def test_an_interrupted_search_has_coverage(engine):
     def interrupt(now):

@@ -97,6 +97,7 @@ def test_the_run_does_not_depend_on_the_threads() -> None:
     assert one == three and one.status is Status.VIOLATED
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_hunt_ends_with_a_run_that_may_repeat_forever() -> None:
     spec = spec_of(replaced(DISKS, (WON, f"{WON} or size({{t in Term | t < term}}) < 0")))

@@ -211,7 +211,7 @@ def test_a_step_that_is_not_fair_can_keep_a_lease_from_ending():
     assert found.status is Status.VIOLATED
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("path", "name"),

@@ -79,6 +79,7 @@ def test_an_imported_spec_is_proved_for_every_size(quorate):
     assert code == 0 and "any number of Client that the assumptions allow; any value of Most" in output, output
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_proof_names_each_setting_that_the_import_fixed(quorate):
     module = replaced(LOCK, ("Init ==", "RECURSIVE Sum(_)\nSum(n) == IF n = 0 THEN 0 ELSE n + Sum(n - 1)\nInit =="))

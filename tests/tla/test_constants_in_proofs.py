@@ -131,6 +131,7 @@ def test_a_note_names_the_run_that_an_order_excludes(tmp_path):
     assert any(re.fullmatch(r"without the assumptions, a run with .* violates Inv", x) for x in found.repaired.notes)
 
 
+@pytest.mark.costly
 def test_only_true_conjuncts_that_the_root_can_read_are_proposed(tmp_path):
     text = r"""CONSTANTS A, B
 VARIABLE x

@@ -122,6 +122,7 @@ OnePlan == \A p, q \in adopted : p = q
 """
 
 
+@pytest.mark.costly
 def test_a_function_on_a_product_of_sorts_is_a_total_map(tmp_path):
     assert "state backs: Map[BacksKey, Bool] = [m_p in BacksKey -> false]" in imported(tmp_path, GRANTS)
 

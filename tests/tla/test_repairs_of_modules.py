@@ -264,7 +264,7 @@ def test_an_edited_proof_keeps_each_byte(quorate):
     assert saved.read_bytes() == expected.replace(b"====\r\nnotes", b"ASSUME Price >= 0\r\n\r\n====\r\nnotes")
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize(("faulty", "is_configured"), [("{b}", False), ("{a}", True)])
 def test_prove_blames_the_protocol_only_for_the_configured_model_values(faulty, is_configured, quorate):
     text = r"""CONSTANTS Node, Faulty, Leader

@@ -53,7 +53,7 @@ def test_a_spec_of_the_gallery_survives(name, of, sizes, tmp_path):
     assert assert_same(spec, decl, check(spec, decl, _ALL), tmp_path)
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("numbers", one_in(8, [range(i, i + 10) for i in range(0, 80, 10)]))
 def test_random_specs_survive(numbers, tmp_path):

@@ -245,7 +245,7 @@ def test_a_register_does_not_make_a_random_comparison_pass(tmp_path):
     assert passed == {True, False}
 
 
-@pytest.mark.costly(per_commit=1)
+@pytest.mark.costly
 @pytest.mark.parametrize(
     "text",
     [

@@ -470,6 +470,7 @@ def test_a_translation_without_markers_is_compared_and_not_repeated():
 # --- laws -------------------------------------------------------------------------------------------
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @few
 @given(algorithms)
