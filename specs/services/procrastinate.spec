@@ -90,8 +90,7 @@ lemma LateFinishBlocksTheQueue
     forall m in flying finish_job: m.w.stopped or owner[m.j] == m.w
     forall m in flying finish_job:
         status[m.j] == succeeded or
-            (m.w.work is not running and m.w.work is not finish_job and
-                m.w.work.fetch_job.result == none)
+            (m.w.work is idle or m.w.work is fetch_job) and m.w.work.fetch_job.result == none
 
 proof OneAtATime
     from OneJobIsDoing, WorkerOwnsItsJob

@@ -7,11 +7,12 @@ from functools import cache, partial
 from pathlib import Path
 
 from quorate.language.ir import Spec
-from quorate.language.load import load, load_source
+from quorate.language.load import load_source
 from quorate.prove.logic import terms as t
 from quorate.prove.options import ProofOptions
+from quorate.prove.planning.known_start import needs_declared_network
 from quorate.prove.planning.obligations import Obligation, ProofPlan, plan_obligations
-from quorate.prove.prove import ProofProgress, prove
+from quorate.prove.prove import ProofProgress, prove, spec_for_every_size
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import Discharger
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, uniform_scope
@@ -74,6 +75,12 @@ def failed(found: Verdict) -> list[str]:
     return [o.name for o in found.obligations if o.status is not Status.HOLDS]
 
 
+def plan_safety(source: Source) -> ProofPlan:
+    """The obligations of safety on the set of sent messages, unless the spec reads those in transit."""
+    spec = load_source(source, "set").spec
+    return plan_obligations(spec_for_every_size(load_source(source).spec)[0] if needs_declared_network(spec) else spec)
+
+
 def changed(of: ProofPlan, base: Path) -> list[Obligation]:
     """The solver obligations that the spec `base` does not have. The proof of `base` covers the others."""
     known = _statements_of(base)
@@ -82,7 +89,9 @@ def changed(of: ProofPlan, base: Path) -> list[Obligation]:
 
 @cache
 def _statements_of(base: Path) -> frozenset[tuple[int, ...]]:
-    return frozenset(statement for _, statement in _statements(plan_obligations(load(base, "set").spec)))
+    return frozenset(
+        statement for _, statement in _statements(plan_safety(Source(str(base), base.read_text(encoding="ascii"))))
+    )
 
 
 def _statements(of: ProofPlan) -> Iterator[tuple[Obligation, tuple[int, ...]]]:

@@ -12,7 +12,7 @@ from quorate.prove.solver.budget import Budget
 
 from tests.catalogue import by_spec, sample
 from tests.mutants import MUTANTS, is_proved, load_mutant
-from tests.prove.proving import changed, refutations
+from tests.prove.proving import changed, plan_safety, refutations
 
 OPTIONS = ProofOptions(timeout=10.0, jobs=1, budget=Budget(shrink=0.0, explore=0.0))
 
@@ -61,7 +61,7 @@ BROKEN = [path for path in MUTANTS if path.stem not in BROKEN_AT and is_proved(l
 def test_mutant_is_not_proved(path: Path) -> None:
     """Only the obligations that the mutation changes are tried. The others are proved for the original spec."""
     mutant = load_mutant(path)
-    obligations = plan_obligations(load_source(mutant.source, "set").spec)
+    obligations = plan_safety(mutant.source)
     results = refutations(obligations, changed(obligations, mutant.base), OPTIONS)
     assert next(results, None) is not None, "it should have a counterexample to induction"
 
