@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from quorate.formatting.formatter import format_source
 from quorate.lsp.completion import completions
-from quorate.lsp.rename import apply_edits, rename
+from quorate.lsp.rename import RequestRefused, apply_edits, renamable_span, rename
 from quorate.lsp.workspace import Workspace
 from quorate.source import Source
 
@@ -41,6 +41,41 @@ def test_each_use_leads_to_its_declaration_and_is_renamed(word: str, declaration
     assert len(uses) == count
     assert all(each and index.source.line(each.line).strip().startswith(declaration) for each in uses.values())
     assert apply_edits(workspace, rename(workspace, [*uses][-1], "renamed")).texts == {FILE: renamed}
+
+
+NUMBERED = """spec Numbered
+sort Node
+state total: 0..1 = 0
+procedure put(amount in 0..1)
+    total := amount
+role Node
+    procedure store()
+        call put(1)
+    process work
+        resting: wait
+        store()
+        store()
+lemma Parts
+    forall n in Node: n.work is put_2 and not n.work.put_2.done => n.work.put_2.amount == 1
+    forall m in flying put: m.amount == 1 and not flying put(amount: 0)
+"""
+
+
+@pytest.mark.parametrize(("word", "use"), [("put", "is put_2"), ("amount", "m.amount"), ("amount", "put(amount")])
+def test_numbered_calls_and_fields_of_late_requests_lead_to_the_procedure(word: str, use: str) -> None:
+    workspace = Workspace({FILE: NUMBERED})
+    index, before = workspace.index(FILE), NUMBERED[: NUMBERED.rindex(use) + len(use)].splitlines()
+    found = index.name_at(len(before), len(before[-1]) + 1)
+    assert found is not None and (declaration := index.definition(found[1])) is not None
+    assert (declaration.line, declaration.text) == (4, word)
+    edits = rename(workspace, renamable_span(index, len(before), len(before[-1]) + 1), "renamed")
+    assert apply_edits(workspace, edits).texts == {FILE: NUMBERED.replace(word, "renamed")}
+
+
+def test_a_name_that_changes_the_numbers_of_calls_is_refused() -> None:
+    workspace = Workspace({FILE: NUMBERED})
+    with pytest.raises(RequestRefused, match="`put` already has another meaning"):
+        rename(workspace, renamable_span(workspace.index(FILE), 10, 9), "put")
 
 
 def test_the_outline_has_processes_with_their_labels_and_the_types_of_results() -> None:

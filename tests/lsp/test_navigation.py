@@ -38,6 +38,14 @@ def identifiers(index: Index) -> list[Span]:
     return [tree.span.of_word(word) for tree in trees for word in re.findall(r"[A-Za-z_]\w*(?:::\w+)*", tree.span.text)]
 
 
+def called_procedures(index: Index) -> dict[str, str]:
+    """The name of the procedure of each call without a label, such as `put` for `put_2`."""
+    positions = (each for process in (index.spec.processes if index.spec else ()) for each in process.positions)
+    return {
+        each.name: re.split(r"\.|::", each.procedure)[-1] for each in positions if each.procedure and not each.label
+    }
+
+
 def typed_form(index: Index) -> list[str]:
     """The typed form without positions, and without the suffix of renamed names.
 
@@ -64,11 +72,17 @@ def index(request: pytest.FixtureRequest) -> Index:
 @pytest.mark.costly(per_commit=12)
 def test_each_identifier_has_a_declaration(index: Index) -> None:
     assert identifiers(index)
+    calls = called_procedures(index)
     for span in identifiers(index):
         found = index.name_at(span.line, span.column)
         declaration = index.definition(found[1]) if found is not None else None
-        if found is None or declaration is None:
+        before = re.search(r"(\w+)\.$", span.source.line(span.line)[: span.column - 1])
+        if span.text == "result" and before and before[1] in calls:
+            assert found is None, span.place
+        elif found is None or declaration is None:
             assert span.text in PREDEFINED or span in (each.item.name.span for each in index.components), span.place
+        elif span.text in calls and re.search(r"_\d+$", span.text):
+            assert declaration.text == calls[span.text], span.place
         elif span.text not in GENERATED and found[1].namespace not in ("spec", "element"):
             is_same = declaration.text in (span.text, span.text.rpartition("::")[2])
             assert is_same or (span.text == "m" and found[1].binder), span.place

@@ -1,7 +1,7 @@
 """The uses of names, as the elaborator resolves them. They are also recorded in a spec with errors."""
 
 from collections.abc import Collection
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Literal, NamedTuple
 
 from quorate.language.syntax import tree as s
@@ -37,11 +37,17 @@ class Alternatives(NamedTuple):
 
 @dataclass
 class NameUses:
-    """The entity at each resolved name, the types of entities, and the alternatives to each unknown name."""
+    """The entity at each resolved name, the types of entities, and the alternatives to each unknown name.
+
+    `aliases` has the written entity for a generated one, such as the parameter for a field of a late request.
+    `positions` has the position in its process of each pause that a formula names.
+    """
 
     entities: dict[Span, Entity] = field(default_factory=dict)
     types: dict[Entity, Type] = field(default_factory=dict)
     alternatives: dict[Span, Alternatives] = field(default_factory=dict)
+    aliases: dict[Entity, Entity] = field(default_factory=dict)
+    positions: dict[Span, int] = field(default_factory=dict)
 
     def record(
         self, word: s.Word | s.Name, namespace: Namespace = "name", owner: str = "", type_: Type | None = None
@@ -52,6 +58,13 @@ class NameUses:
     def record_local(self, word: s.Word | s.Name, binder: Span, type_: Type | None) -> None:
         """Record a use of a local name, or the position where it is bound."""
         self._add(word, Entity("local", word.text, binder=binder), type_)
+
+    def record_numbered(self, word: s.Word, binder: Span, type_: Type | None) -> None:
+        """Record a use of a pause or a local of a thread. In `put_2`, only `put` is the name that `binder` has."""
+        name, _, number = word.text.rpartition("_")
+        if number.isdecimal() and name.rpartition("::")[2] == binder.text.rpartition("::")[2]:
+            word = s.Word(replace(word.span, end_column=word.span.end_column - len(f"_{number}")), name)
+        self.record_local(word, binder, type_)
 
     def record_step_name(self, target: tuple[s.Word, ...]) -> None:
         """Record the words in the name of a step: `prepare`, `lose Vote`, `Server.start` or `Server.on Vote`."""
@@ -67,6 +80,7 @@ class NameUses:
             self.record(target[-1], "step", role)
 
     def _add(self, word: s.Word | s.Name, entity: Entity, type_: Type | None) -> None:
+        entity = self.aliases.get(entity, entity)
         self.entities[word.span.of_word(word.text)] = entity
         if type_ is not None:
             self.types.setdefault(entity, type_)

@@ -147,9 +147,9 @@ class Index:
             yield from ((span, entity._replace(binder=entry.span)) for span in (use, entry.span))
 
     def name_at(self, line: int, column: int) -> tuple[Span, Entity] | None:
-        """The name at a position of the spec, or directly before it."""
+        """The name at a position of the spec, or directly before it. In `put_2`, the name is `put`."""
         names = self._names_by_line.get(line, ())
-        return next(((span, entity) for span, entity in names if span.column <= column <= span.end_column), None)
+        return next(((span, entity) for span, entity in names if span.column <= column <= _end_of_word(span)), None)
 
     def definition(self, entity: Entity) -> Span | None:
         """The declaration of an entity. For a generated one, such as `m.from` or `a0`, that of its owner."""
@@ -192,6 +192,12 @@ class Index:
 def _is_written(span: Span, entity: Entity) -> bool:
     """Whether the span has the name of the entity. Within a component, it lacks the qualifier."""
     return f"::{entity.name}".endswith(f"::{span.text}")
+
+
+def _end_of_word(name: Span) -> int:
+    """The column after a name and its number, if it has one, as in `put_2`."""
+    number = re.match(r"_\d+", name.source.line(name.end_line)[name.end_column - 1 :])
+    return name.end_column + (number.end() if number else 0)
 
 
 def _dotted_parts(name: Span) -> Iterator[Span]:

@@ -50,7 +50,7 @@ def rename(workspace: Workspace, name: Span, new: str) -> tuple[Edit, ...]:
             raise RequestRefused(
                 f"the name `{new}` would cause an error in `{_file_name(after)}`: {after.diagnostics[0].message}"
             )
-        if _binding_numbers(after) != _binding_numbers(before):
+        if _binding_numbers(after) != _binding_numbers(before) or _named_pauses(after) != _named_pauses(before):
             raise RequestRefused(f"`{new}` already has another meaning in `{_file_name(after)}`")
     return edits
 
@@ -91,6 +91,11 @@ def _binding_numbers(index: Index) -> list[int]:
     return [
         numbers.setdefault(index.occurrences[span], len(numbers)) for span in sorted(index.occurrences, key=start_of)
     ]
+
+
+def _named_pauses(index: Index) -> list[int]:
+    """The position of each pause that a formula names, in order. A new name can change which call `put_2` is."""
+    return [index.uses.positions[span] for span in sorted(index.uses.positions, key=start_of)]
 
 
 def _file_name(index: Index) -> str:

@@ -121,11 +121,16 @@ def _pauses_named(head: ProcessHead, word: s.Word) -> list[Pause]:
     return [each for each in head.pauses.values() if without_qualifier(word.text) in (each.name, each.label)]
 
 
+def _record_pause(ex: Expressions, word: s.Word, pause: Pause) -> None:
+    ex.symbols.uses.record_numbered(word, pause.word, None)
+    ex.symbols.uses.positions[word.span] = pause.position
+
+
 def _positions_named(ex: Expressions, head: ProcessHead, word: s.Word) -> list[int]:
     if without_qualifier(word.text) == "idle":
         return [ir.IDLE]
     if pauses := _pauses_named(head, word):
-        ex.symbols.uses.record_local(word, pauses[0].word, None)
+        _record_pause(ex, word, pauses[0])
         return [position for pause in pauses for position in pause.positions]
     names = [*dict.fromkeys(["idle", *(pause.label or pause.name for pause in head.pauses.values())])]
     hint = f"use one of {', '.join(f'`{name}`' for name in names)}, or give a pause a label: `{word.text}: wait`"
@@ -155,7 +160,7 @@ def _elaborate_field(ex: Expressions, thread: _Thread, word: s.Word, scope: Scop
         return thread.value_of(head.variables[name], span)
     fields = {each.name: each for each in _describe(ex, head, scope, span).fields if "." not in each.name}
     if name in fields:
-        ex.symbols.uses.record_local(word, fields[name].span, fields[name].type)
+        ex.symbols.uses.record_numbered(word, fields[name].span, fields[name].type)
         return _stored_value(ex, thread, fields[name], span)
     hint = "a thread keeps a local only if a step after a pause reads it"
     if _pauses_named(head, word):
@@ -172,7 +177,7 @@ def _elaborate_part_of_call(
     if not calls or without_qualifier(call.text) in head.variables:
         return None
     if name == "done":
-        ex.symbols.uses.record_local(call, calls[0].word, None)
+        _record_pause(ex, call, calls[0])
         return thread.is_at([each.position + 1 for each in calls], span)
     if len(pauses) > 1:
         hint = f"name one of them, such as `{calls[0].name}`"
@@ -190,7 +195,7 @@ def _elaborate_part_of_call(
         total = _without_unwrapping(value)
         parts.setdefault("node" if binder.name == "self" else binder.name, with_fresh_uids(substitute(total, keys)))
     if name in parts:
-        ex.symbols.uses.record_local(call, calls[0].word, None)
+        _record_pause(ex, call, calls[0])
         for binder in (each for each in parameters if each.name == name):
             ex.symbols.uses.record_local(word, binder.span, binder.type)
         return parts[name]

@@ -26,6 +26,7 @@ from quorate.language.elaborate.system.connectivity import Links
 from quorate.language.elaborate.system.network import Networking
 from quorate.language.elaborate.system.network_lines import network_for_proofs
 from quorate.language.ir import build
+from quorate.language.name_uses import Entity
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import Body, with_fresh_uids
 from quorate.source import Span
@@ -98,6 +99,8 @@ class LateRequests:
             symbols.messages[kind] = ir.MessageDecl(kind, span, fields, sender, receiver)
             symbols.message_defaults[kind] = {}
             symbols.late_kinds[kind] = LateKind(procedure, symbols.messages[kind])
+            for (field, _), each in zip(fields, parameters, strict=True):
+                symbols.uses.aliases[Entity("name", field, kind)] = Entity("local", each.name, binder=each.span)
             if any(symbols.late_kinds[kind].has_name(word) for word in symbols.words_read_as_sent):
                 symbols.kinds_read_as_sent |= {kind}
 
