@@ -141,3 +141,32 @@ def test_the_calls_of_a_random_run_conform(tmp_path: Path, seed: int) -> None:
             events.append({"node": values["self"], "action": procedure, "args": args, **ending})
     head = {"trace": 1, "nodes": {"Client": ["c0", "c1"], "Thread": ["t0"]}, "ordered": seed % 2 == 0}
     assert check(tmp_path, counter(), [head, *events]).answer is Conforms.YES
+
+
+CLOSING = """
+spec Closing
+sort Client
+state value: 0..1 = 0
+procedure put()
+    value := 1
+procedure read(): 0..1
+    return value
+action close
+    require not flying put
+role Client
+    durable started: Bool = false
+    process write
+        require not started
+        started := true
+        call put()
+    process look
+        call read()
+"""
+
+
+@pytest.mark.parametrize(
+    ("results", "expected"), [((0, 0), Conforms.YES), ((1, 1), Conforms.YES), ((0, 1), Conforms.NO)]
+)
+def test_a_request_has_run_or_is_lost_before_a_step_that_needs_its_absence(tmp_path, results, expected) -> None:
+    events = [{"node": "a", "action": "put", "timed_out": True}, {"action": "close"}, *(read("a", r) for r in results)]
+    assert check(tmp_path, spec_of(CLOSING), [{"trace": 1, "ordered": True}, *events]).answer is expected
