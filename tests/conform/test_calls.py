@@ -165,7 +165,8 @@ role Client
 
 
 @pytest.mark.parametrize(
-    ("results", "expected"), [((0, 0), Conforms.YES), ((1, 1), Conforms.YES), ((0, 1), Conforms.NO)]
+    ("results", "expected"),
+    [((0, 0), Conforms.YES), ((0, 1), Conforms.YES), ((0, 0, 1), Conforms.NO)],  # the first read can precede `put`
 )
 def test_a_request_has_run_or_is_lost_before_a_step_that_needs_its_absence(tmp_path, results, expected) -> None:
     events = [{"node": "a", "action": "put", "timed_out": True}, {"action": "close"}, *(read("a", r) for r in results)]
