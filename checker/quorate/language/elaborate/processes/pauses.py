@@ -24,9 +24,12 @@ def used_procedure(symbols: Symbols, tree: s.Tree, role: Role | None) -> Procedu
             return None
 
 
-def find_in_procedure(symbols: Symbols, procedure: Procedure, is_wanted: Callable[[s.Tree], bool]) -> s.Tree | None:
-    """A wanted part of a procedure, or of one that it uses without `call`."""
-    todo, seen = [procedure], {procedure.qualified}
+def find_in_procedure(
+    symbols: Symbols, procedure: Procedure, is_wanted: Callable[[s.Tree], bool], seen: set[str] | None = None
+) -> s.Tree | None:
+    """A wanted part of a procedure, or of one that it uses without `call`. `seen` gets the names of those it reads."""
+    todo, seen = [procedure], set() if seen is None else seen
+    seen.add(procedure.qualified)
     for each in todo:  # the list grows
         for tree in reversed([*s.walk(each.item.body)]):
             if is_wanted(tree):
@@ -37,10 +40,15 @@ def find_in_procedure(symbols: Symbols, procedure: Procedure, is_wanted: Callabl
     return None
 
 
+def _is_pause(tree: s.Tree) -> bool:
+    return isinstance(tree, s.RemoteCallStatement | s.WaitStatement)
+
+
 def first_pause(symbols: Symbols, procedure: Procedure) -> s.Tree | None:
     if procedure.qualified not in symbols.first_pauses:
-        found = find_in_procedure(symbols, procedure, lambda x: isinstance(x, s.RemoteCallStatement | s.WaitStatement))
-        symbols.first_pauses[procedure.qualified] = found
+        seen = set[str]()
+        found = find_in_procedure(symbols, procedure, _is_pause, seen)
+        symbols.first_pauses.update(dict.fromkeys(seen) if found is None else {procedure.qualified: found})
     return symbols.first_pauses[procedure.qualified]
 
 
