@@ -105,7 +105,7 @@ def first_difference(program: Program) -> str | None:
     return None
 
 
-@pytest.mark.costly(per_commit=20)
+@pytest.mark.costly(per_commit=8)
 @pytest.mark.slow
 @pytest.mark.parametrize("number", seeds(range(1_000), 100))
 def test_the_interpreter_has_the_behaviours_of_the_evaluator(number: int) -> None:

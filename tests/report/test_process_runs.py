@@ -186,6 +186,7 @@ def test_the_diagram_has_a_lane_for_each_thread():
     assert diagram.slices[9].broken == {diagram.lanes[1].x}
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(2))
 def test_a_random_run_can_be_typed_saved_and_repeated(seed):

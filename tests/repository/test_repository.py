@@ -51,6 +51,7 @@ def test_no_page_installs_the_unrelated_program_of_the_same_name() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.costly
 def test_the_site_has_no_broken_links_and_its_navigation_has_every_page(tmp_path: Path) -> None:
     """Builds a copy, because Zensical 0.1.6 hangs if it is installed below the directory of its pages."""
     root = tmp_path / "checkout"

@@ -7,6 +7,7 @@ from pathlib import Path
 CHECKER = Path(__file__).parents[2] / "checker" / "quorate"
 
 OPEN_ON_PURPOSE = {
+    "action_bodies.py: leaves",  # a parameter in any other part is enumerated instead
     "display.py: from_value",  # hands the other types to a function that refuses unknown ones
     "encoding.py: shape_for_values",  # the same
     "encoding.py: least_shape",  # the same
