@@ -270,13 +270,13 @@ class Spec:
         sizes: Mapping[str, object] | None = None,
         workload: str | None = None,
         calls: Sequence[str] = (),
-        operations: int | None = None,
+        operations: int | None = 20,
         seconds: float = 20.0,
         calm: float | None = None,
-        seeds: int | None = None,
+        seeds: int | None = 20,
         seed: int = 0,
         without: Sequence[str] = (),
-        shrink: int | None = None,
+        shrink: int | None = 50,
         replay: str | os.PathLike[str] | None = None,
         answer_limit: float = 10.0,
         timeout: float | None = None,
@@ -286,6 +286,7 @@ class Spec:
 
         `command` starts one node, and the other arguments are like the options of these names. It writes no file: a
         failure has the texts in `run.files`. Raises SpecError if an argument is wrong, or a run cannot be read.
+        With None for `operations`, `seeds` or `shrink`, the number fits the spec and the run, as in the command.
         """
         from quorate.harness.campaign import run_campaign
         from quorate.harness.options import HarnessOptions
