@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker
-from quorate.infer.clauses.threads import Widening, field_clauses, position_atoms
+from quorate.infer.clauses.threads import ClauseWidener, field_clauses, position_atoms
 from quorate.infer.repair import repair
 from quorate.infer.text.formulas import clause_text
 from quorate.infer.text.patch import make_patch
@@ -139,7 +139,7 @@ def test_a_clause_is_widened_to_the_neighbouring_positions_at_which_it_is_true()
     def is_true(clause: ir.Expr) -> bool:
         return "is release and not" in clause_text(spec, clause)
 
-    wider = Widening(spec, is_true).widen(formula("forall n in Node: n.run is working => owner == n"))
+    wider = ClauseWidener(spec, is_true).widen(formula("forall n in Node: n.run is working => owner == n"))
     assert wider is not None
     assert clause_text(spec, wider) == (
         "forall a in Node: (a.run is working or (a.run is release and not a.run.release.done)) => owner == a"

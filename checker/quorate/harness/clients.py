@@ -86,7 +86,7 @@ class Clients:
         if self._workload.change and (values := [*itertools.islice(unused, len(self._plan.servers))]):
             yield from self._try_until_success([*map(self._workload.change, values)], clients)
 
-    def _fit_room(self, body: Json) -> Json:
+    def _limit_last_add(self, body: Json) -> Json:
         """Return a last request that takes a counter no higher than the requests of the plan could have."""
         if "delta" not in body:
             return body
@@ -102,7 +102,9 @@ class Clients:
         silent = refusing = list(servers)
         self._last_clients, self._last_replies = set(), {}
         for _ in range(LAST_TRIES):
-            requests = {node: Request(end, node, next(clients), self._fit_room(body_of[node])) for node in refusing}
+            requests = {
+                node: Request(end, node, next(clients), self._limit_last_add(body_of[node])) for node in refusing
+            }
             self._last_clients.update(each.client for each in requests.values())
             yield list(requests.values())
             silent = [node for node in servers if node not in self._last_replies]

@@ -105,7 +105,7 @@ class CallPattern:
 
 @frozen
 class EventPattern:
-    """What a name demands of the steps of one action."""
+    """The conditions under which a step of one action matches a name."""
 
     node: str | None = None
     keys: Mapping[str, _Spellings] | None = None
@@ -238,7 +238,7 @@ class _Resolver:
         process, step = process_of(self._spec, action), action.process_step
         return None if process is None or step is None else process.positions[step.position]
 
-    def _called(self, action: ir.ActionDecl) -> ir.CalledProcedure | None:
+    def _procedure_of(self, action: ir.ActionDecl) -> ir.CalledProcedure | None:
         position = self._position(action)
         return (
             called_procedure(self._spec, position.procedure) if position else late_procedure(self._spec, action.message)
@@ -248,7 +248,7 @@ class _Resolver:
         """Return whether the words of a name are those of an action."""
         if not is_of_process(self._spec, action):
             return False
-        process, position, called = process_of(self._spec, action), self._position(action), self._called(action)
+        process, position, called = process_of(self._spec, action), self._position(action), self._procedure_of(action)
         fault = {"crash": "crashes", "stop": "stops"}.get(action.kind)
         actual = {
             "role": process and process.role,
@@ -273,7 +273,7 @@ class _Resolver:
         picks: Sequence[tuple[str, str]],
         late: Sequence[CallPattern],
     ) -> EventPattern:
-        process, position, called = process_of(self._spec, action), self._position(action), self._called(action)
+        process, position, called = process_of(self._spec, action), self._position(action), self._procedure_of(action)
         node, keys, result = None, None, None
         if process is not None and position is not None:
             line = span_place(position.span).line

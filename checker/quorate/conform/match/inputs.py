@@ -67,7 +67,7 @@ class InputSteps:
         """Return the kinds of messages that no step reads, and that free steps send alone and without other effects."""
         spec, sends = self.steps.driver.spec, self._matcher.sends
         changing = (i for i, a in enumerate(spec.actions) if is_free_step(a) and not only_sends_one_message(spec, a))
-        read = [v for v in spec.variables if v.holds_messages and v.name in self._messages.inspected]
+        read = [v for v in spec.variables if v.holds_messages and v.name in self._messages.variables_read]
         if any(v.message is None for v in read):  # queues hold several kinds
             return frozenset()
         excluded = {v.message for v in read}.union(*(sends[i] for i in changing))

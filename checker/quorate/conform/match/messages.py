@@ -421,7 +421,7 @@ class MessageMatcher:
         return found
 
     @cached_property
-    def inspected(self) -> frozenset[str]:
+    def variables_read(self) -> frozenset[str]:
         """The variables that some step reads, except to receive or send a message."""
         spec, analysis = self.driver.spec, Analysis(self.driver.spec)
         return frozenset(name for a in spec.actions for name in inspected_variables(spec, analysis, a, a.takes_message))
@@ -432,7 +432,7 @@ class MessageMatcher:
         return {
             v.message: i
             for i, v in enumerate(self.driver.spec.variables)
-            if v.message is not None and v.message not in self.survey.unnamed and v.name not in self.inspected
+            if v.message is not None and v.message not in self.survey.unnamed and v.name not in self.variables_read
         }
 
 

@@ -405,7 +405,7 @@ class BehaviourSearch:
     # --- steps without an event -----------------------------------------------------------------------
 
     def _only_removes_request(self, number: int, before: Hypothesis, after: Hypothesis) -> bool:
-        """Whether a late request has had no effect. That equals its loss, which is tried where a step can see it."""
+        """Whether a late request has had no effect, like a lost one. Losses are tried before steps that read it."""
         if not (action := self.spec.actions[number]).is_handler:
             return False
         others = (i for i, variable in enumerate(self.spec.variables) if variable.message != action.message)

@@ -89,7 +89,7 @@ type Positions = tuple[int, ...]
 
 
 class MessageShape(NamedTuple):
-    """A message as an action builds it: the parts that are `parameters`, and the constants that tell `cases` apart."""
+    """A message as an action builds it: the parts that are `parameters`, and the constants that mark its `cases`."""
 
     parameters: frozenset[tuple[Positions, int]]  # with their uids
     cases: frozenset[tuple[Positions, int | None]]  # the case of an enum, a Boolean, or `none`

@@ -24,7 +24,7 @@ from quorate.infer.clauses.sampling import InstanceSample, interpreted_sample
 from quorate.infer.clauses.search import CubeQuery, CubeSearch, EmptyCube
 from quorate.infer.clauses.strength import significant_violations, strongest_clauses
 from quorate.infer.clauses.tables import NoTableFormError, Tables
-from quorate.infer.clauses.threads import Widening, field_clauses
+from quorate.infer.clauses.threads import ClauseWidener, field_clauses
 from quorate.infer.clauses.variants import Variation
 from quorate.infer.clauses.wiring import CircuitTranslator
 from quorate.infer.text.formulas import clause_text
@@ -116,7 +116,7 @@ class ClauseSource:
         stated = [c for p in spec.properties if p.kind in ("invariant", "lemma") for c in p.clauses]
         self._stated = [Conjecture(f"stated {i}", clause, 0) for i, clause in enumerate(stated)]
         self._causes = CauseClauses(self._circuit.gates, self._search, self._passes_screening)
-        self._widening, self._widened = Widening(spec, self._passes_screening), cache(self._widen)
+        self._widening, self._widened = ClauseWidener(spec, self._passes_screening), cache(self._widen)
         self._doublings = 0
         self._cubes: dict[_Key, EmptyCube] = {}
         self._conjecture, self._violations = cache(self._build_conjecture), cache(self._violations_of)

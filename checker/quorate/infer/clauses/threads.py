@@ -36,7 +36,7 @@ def position_atoms(make: ExpressionMaker) -> Iterator[tuple[tuple[ir.Binder, ...
         successors, everywhere = _successors(make.spec, process), range(len(process.positions))
         sets = [frozenset({each}) for each in everywhere]
         sets += (values for _, values in pause_positions(process))
-        sets += (frozenset(everywhere) - _reachable_without(successors, each) for each in everywhere[1:])
+        sets += (frozenset(everywhere) - _find_positions_avoiding(successors, each) for each in everywhere[1:])
         position = thread_value(make, process.variable, keys)
         yield from ((keys, PositionTest(process, position, values)) for values in dict.fromkeys(sets))
 
@@ -68,14 +68,14 @@ def _successors(spec: ir.Spec, process: ir.Process) -> list[set[int]]:
     return found
 
 
-def _reachable_without(successors: list[set[int]], avoided: int) -> set[int]:
+def _find_positions_avoiding(successors: list[set[int]], avoided: int) -> set[int]:
     found = [ir.IDLE]
     for position in found:  # the list grows
         found += sorted(successors[position].difference(found, [avoided]))
     return set(found)
 
 
-class Widening:
+class ClauseWidener:
     """Widens the clauses of one spec. `is_true` tests a closed formula in the sample."""
 
     def __init__(self, spec: ir.Spec, is_true: Callable[[ir.Expr], bool]) -> None:

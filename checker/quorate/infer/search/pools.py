@@ -66,7 +66,7 @@ class Pools:
         """Add derived clauses that exclude a counterexample. False if there is none."""
         barred = self._barred_clauses(solver, needed).union(self.failures)
         found = list(islice(self.source().derived_exclusions(observed, barred), _BATCH))
-        self.add(solver, (self._widened(clause, barred) for clause in found))
+        self.add(solver, (self._widen_clause(clause, barred) for clause in found))
         return bool(found)
 
     def add_causes(
@@ -77,7 +77,7 @@ class Pools:
             return False
         barred = self._barred_clauses(solver, needed)
         found = list(islice(self.source().cause_exclusions(observed, *goal.preservation, barred), _CAUSE_BATCH))
-        self.add(solver, (self._widened(clause, barred) for clause in found))
+        self.add(solver, (self._widen_clause(clause, barred) for clause in found))
         return bool(found)
 
     def add_searched(
@@ -102,13 +102,13 @@ class Pools:
                 break
         for rank, each in enumerate(answer.found):
             cost = each.conjecture.cost + _RANK_COST * rank - _EXCLUSION_BONUS * len(each.also) / (1 + len(earlier))
-            wider = self._widened(each.conjecture, barred)
+            wider = self._widen_clause(each.conjecture, barred)
             self.costs[wider] = min(cost, self.costs.get(wider, cost))
             self.add(solver, [wider])
         self.add(solver, late := list(islice(source.derived_exclusions(observed, barred, late=True), _BATCH)))
         return bool(answer.found or late)
 
-    def _widened(self, clause: Conjecture, barred: Collection[Conjecture]) -> Conjecture:
+    def _widen_clause(self, clause: Conjecture, barred: Collection[Conjecture]) -> Conjecture:
         """The widened clause. Once that has failed, it is the clause itself."""
         return clause if (wider := self.source().widened(clause)) in barred else wider
 

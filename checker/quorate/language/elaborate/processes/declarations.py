@@ -31,7 +31,7 @@ from quorate.support.frozen import frozen
 
 
 @frozen
-class _Elaborated:
+class _ProcessParts:
     description: ir.Process
     steps: tuple[ThreadStep, ...]
     pending: tuple[PendingRequest, ...]
@@ -44,7 +44,7 @@ class Processes:
     def __init__(self, flow: ControlFlow) -> None:
         self._flow, self._bodies, self._symbols = flow, flow.bodies, flow.symbols
         self._ex, self._report = flow.bodies.expressions, flow.symbols.report
-        self._elaborated: dict[str, _Elaborated | None] = {}  # None while in progress, and after an error
+        self._elaborated: dict[str, _ProcessParts | None] = {}  # None while in progress, and after an error
         self._called: dict[str, Procedure] = {}
         self.late = LateRequests(flow)
         self.families: dict[str, StepFamily] = {}
@@ -111,7 +111,7 @@ class Processes:
     def _describe(self, head: ProcessHead) -> ir.Process:
         return self._elaborate_once(head).description
 
-    def _elaborate_once(self, head: ProcessHead) -> _Elaborated:
+    def _elaborate_once(self, head: ProcessHead) -> _ProcessParts:
         if head.qualified not in self._elaborated:
             self._elaborated[head.qualified] = None
             self._elaborated[head.qualified] = self._elaborate(head)
@@ -119,7 +119,7 @@ class Processes:
             raise ElaborationFailed
         return found
 
-    def _elaborate(self, head: ProcessHead) -> _Elaborated:
+    def _elaborate(self, head: ProcessHead) -> _ProcessParts:
         symbols, item, role = self._symbols, head.item, self._symbols.roles[head.role]
         keys = [binder_use(binder, binder.span) for binder in head.parameters]
         of_node = scope = Scope(role=role).bind("self", keys[0], head.parameters[0].span)
@@ -152,7 +152,7 @@ class Processes:
         own = (*fields, *storage.fields)
         description = ir.Process(head.name, role.name, head.parameters, head.qualified, positions, own, item.name.span)
         attempts = {storage.position_of(place): storage.attempt_at(place, item.name.span) for place in requests}
-        return _Elaborated(description, all_steps, pending, attempts)
+        return _ProcessParts(description, all_steps, pending, attempts)
 
     def _enter_thread_variables(self, head: ProcessHead, scope: Scope) -> tuple[Scope, list[ir.ThreadField]]:
         """Give them their initial values, and return the scope with them, and their descriptions."""
@@ -265,7 +265,7 @@ class Processes:
         head = ir.ActionDecl(name, word.span, "timeout" if kind == "timeout" else "action", role, parameters, ())
         return self.families.setdefault(head.qualified, StepFamily(head, is_aligned=kind != "procedure"))
 
-    def _finished(self, role: Role) -> Iterator[tuple[ProcessHead, _Elaborated]]:
+    def _processes_of(self, role: Role) -> Iterator[tuple[ProcessHead, _ProcessParts]]:
         for name, head in self._symbols.processes.items():
             if head.role == role.name and (found := self._elaborated.get(name)) is not None:
                 yield head, found
@@ -273,7 +273,7 @@ class Processes:
     def crash_effects(self, role: Role, node: ir.Binder) -> Body:
         """The statements that end all threads of a node, and choose the requests that stay in transit."""
         found: list[ir.Statement] = []
-        for head, elaborated in self._finished(role):
+        for head, elaborated in self._processes_of(role):
             caller, span = binder_use(node, head.item.name.span), head.item.name.span
             pending = [_with_node(each, {head.parameters[0].uid: caller}) for each in elaborated.pending]
             found += self.late.after_crash(head.item.name, pending, caller, head.parameters[1:]) if pending else ()
@@ -284,7 +284,7 @@ class Processes:
     def crash_points(self, role: Role, actions: Sequence[ir.ActionDecl]) -> Iterator[CrashPoint]:
         """The paths that end in `crash` or `stop`. The code asks for this fault, so its `where` does not apply."""
         faults = {action.kind: action for action in actions if action.role == role.name}
-        for step in (step for _, found in self._finished(role) for step in found.steps):
+        for step in (step for _, found in self._processes_of(role) for step in found.steps):
             if step.failure is not None and (fault := faults.get(step.failure.kind)) is not None:
                 guards = len([*takewhile(lambda line: isinstance(line, ir.Require), fault.body)])
                 family = self.families[step.action.family_name]

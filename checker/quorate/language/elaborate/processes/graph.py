@@ -83,7 +83,7 @@ def successors(node: Block | Place) -> tuple[Block | Place, ...]:
             return ()
 
 
-def reachable_from(start: Block | Place) -> Iterator[Block | Place]:
+def walk_graph(start: Block | Place) -> Iterator[Block | Place]:
     """The blocks and places that follow the start, each after one of its predecessors."""
     todo, seen = [start], {start}
     while todo:

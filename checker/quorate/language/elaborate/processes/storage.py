@@ -16,7 +16,7 @@ from quorate.language.elaborate.formulas.binders import binder_use
 from quorate.language.elaborate.formulas.coercions import read_type
 from quorate.language.elaborate.processes.bodies import GraphBuilder, is_fixed
 from quorate.language.elaborate.processes.cells import cell_assignment, cell_declaration, cell_value
-from quorate.language.elaborate.processes.graph import Block, Fork, Place, reachable_from, repeats_at_once, successors
+from quorate.language.elaborate.processes.graph import Block, Fork, Place, repeats_at_once, successors, walk_graph
 from quorate.language.elaborate.processes.heads import PauseKey, ProcessHead, unused_name
 from quorate.language.elaborate.processes.stored_types import StoredTypes, is_storable
 from quorate.language.ir import build
@@ -34,7 +34,7 @@ class Storage:
     ) -> None:
         self._symbols, self._head = symbols, head
         self._keys = tuple(binder_use(binder, binder.span) for binder in head.parameters)
-        nodes = [*reachable_from(idle)]
+        nodes = [*walk_graph(idle)]
         self.places = sorted((node for node in nodes if isinstance(node, Place)), key=self.position_of)
         live = _find_live_names(nodes, frozenset(binder.uid for binder in head.parameters))
         self._live = {place: sorted(live[place]) for place in self.places}
